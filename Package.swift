@@ -317,8 +317,8 @@ let package = Package(
     module(
       "ObjectTools/ObjectSources",
       [
-        "APIMachinery", "Access", "Documents", "Kinds", "Manifests", "StoredObjects",
-        "ObjectPrinting", "Primitives", "Registry", "Requests", "Serialization",
+        "APIMachinery", "Access", "Dependencies", "Documents", "Kinds", "Manifests",
+        "StoredObjects", "ObjectPrinting", "Primitives", "Registry", "Requests", "Serialization",
       ], settings: unoptimized),
     module(
       "ObjectTools/AccessReview",
@@ -419,10 +419,10 @@ let package = Package(
     module(
       "Adapters/Recovery",
       [
-        "APIMachinery", "Archive", "Documents", "Encryption", "Environment", "EtcdProtocol",
-        "LinuxEnvironment", "Member", "ObjectRecovery", "Primitives", "Serialization",
-        "SnapshotFile", "StoredObjects", protobuf,
-      ], settings: unoptimized),
+        "APIMachinery", "Archive", "Documents", "Encryption", "Environment", "LinuxEnvironment",
+        "MVCC", "Member", "ObjectRecovery", "Primitives", "Serialization", "SnapshotFile",
+        "StoredObjects",
+      ]),
     module(
       "Adapters/SourceClients",
       [
@@ -494,14 +494,13 @@ let package = Package(
       "Servers/KubernetesAPI",
       [
         "APIMachinery", "Access", "Admission", "Archive", "Audit", "Authentication",
-        "Authorization", "CKeelsonPrefetch", "Certificates", "Controllers", "Documents", "Encoding",
-        "Encryption", "Environment", "FieldManager", "HTTPServer", "HTTPTransport", "Identity",
-        "Kinds", "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics",
-        "KubernetesRuntime", "KubernetesWebhooks", "LinuxEnvironment", "MVCC",
-        "ManifestRepositories",
-        "Manifests", "Member", "StoredObjects", "ObjectPrinting", "ObjectRecovery", "Primitives",
-        "Proxy", "Recovery", "Registry", "ReplicaCore", "Requests", "Serialization", "SnapshotFile",
-        "Telemetry", deque,
+        "Authorization", "CKeelsonPrefetch", "Certificates", "Controllers", "Dependencies",
+        "Documents", "Encoding", "Encryption", "Environment", "FieldManager", "HTTPServer",
+        "HTTPTransport", "Identity", "Kinds", "KubernetesAuthentication", "KubernetesCaches",
+        "KubernetesMetrics", "KubernetesRuntime", "KubernetesWebhooks", "LinuxEnvironment", "MVCC",
+        "ManifestRepositories", "Manifests", "Member", "StoredObjects", "ObjectPrinting",
+        "ObjectRecovery", "Primitives", "Proxy", "Recovery", "Registry", "ReplicaCore", "Requests",
+        "Serialization", "SnapshotFile", "Telemetry", deque,
       ]),
     module(
       "Servers/JobObjects",
@@ -697,9 +696,8 @@ let package = Package(
       [
         "APIMachinery", "Admission", "Audit", "Authentication", "Authorization", "Certificates",
         "Controllers", "CoreKinds", "Dependencies", "Documents", "Encoding", "FieldManager",
-        "Kinds",
-        "KubernetesRecordings", "StoredObjects", "Primitives", "Registry", "Requests",
-        "Serialization", "TakeoverPreflight",
+        "Kinds", "KubernetesRecordings", "ObjectRecovery", "StoredObjects", "Primitives",
+        "Registry", "Requests", "Serialization", "TakeoverPreflight",
       ]),
     support("TestPeers", ["ProcessHarness", "TestSupport"]),
     tests(

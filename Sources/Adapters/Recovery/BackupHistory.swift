@@ -1,12 +1,11 @@
 package import KeelsonArchive
 internal import KeelsonEnvironment
-internal import KeelsonEtcdProtocol
+internal import KeelsonMVCC
 internal import KeelsonMember
 package import KeelsonPrimitives
 package import KeelsonSerialization
 package import KeelsonSnapshotFile
 package import KeelsonStoredObjects
-internal import SwiftProtobuf
 
 /// The history in a snapshot file or an archive. Each call reads all records, and holds only the wanted ones.
 package struct BackupHistory: RecordHistory {
@@ -14,7 +13,7 @@ package struct BackupHistory: RecordHistory {
   private let records: ((SnapshotRecord, WallTime?) throws -> Bool) throws -> Void
   /// Returns the compacted revision, and the users and roles.
   package let state: () throws -> SnapshotState
-  private let compacted: () throws -> Revision
+  let compacted: () throws -> Revision
   /// An archive's whole history, which also has the changes before the plan's full backup.
   package let archived: ArchiveHistory?
 
@@ -63,8 +62,18 @@ package struct BackupHistory: RecordHistory {
   package func forEachChange(
     below prefix: Bytes, in revisions: ClosedRange<Revision>, _ body: (StoredRecord) -> Void
   ) throws {
-    try scan([prefix], through: revisions.upperBound) {
-      if revisions.contains($0.record.modRevision) { body($0.record) }
+    let start = Revision(revisions.lowerBound.rawValue - 1)
+    try scan([prefix], after: start, through: revisions.upperBound) { body($0.record) }
+  }
+
+  package func forEachWrite(
+    below prefix: Bytes, after start: Revision, through last: Revision?,
+    where isWanted: (StoredRecord) -> Bool, body: (StoredRecord, ChangeAuthor?) throws -> Void
+  ) throws -> Revision {
+    try scan([prefix], after: start, through: last) {
+      if isWanted($0.record) {
+        try body($0.record, $0.author)
+      }
     }
   }
 
@@ -97,6 +106,10 @@ package struct BackupHistory: RecordHistory {
     return revision
   }
 
+  func lastRevision() throws -> Revision {
+    max(try compacted(), try scan([], through: nil) { _ in })
+  }
+
   /// Whether the store was at a revision, and has not compacted it. A restore skips revisions, which
   /// have no state in its timeline.
   func hasState(at revision: Revision) throws -> Bool {
@@ -109,19 +122,28 @@ package struct BackupHistory: RecordHistory {
     return reached == revision || reached == revision.next
   }
 
+  /// Returns the last revision that it has read.
+  @discardableResult
   private func scan(
-    _ keys: [Bytes], through last: Revision?, compacted: Revision = .zero,
-    _ body: (RecordVersion) throws -> Void
-  ) throws {
+    _ keys: [Bytes], after start: Revision = .zero, through last: Revision?,
+    compacted: Revision = .zero, _ body: (RecordVersion) throws -> Void
+  ) throws -> Revision {
     let selection = KeySelection(keys)
+    var reached = Revision.zero
     try records { record, time in
-      if let last, record.revision.main > last { return false }
-      let isCompacted = record.revision.main <= compacted
-      if let version = try selection.version(of: record, at: time, isCompacted: isCompacted) {
+      let revision = record.revision.main
+      if let last, revision > last { return false }
+      reached = revision
+      guard revision > start else { return true }
+
+      if let version = try selection.version(
+        of: record, at: time, isCompacted: revision <= compacted)
+      {
         try body(version)
       }
       return true
     }
+    return reached
   }
 }
 
@@ -142,34 +164,57 @@ extension ArchiveHistory {
 }
 
 /// Selects records by their keys. A key that ends with a slash is a prefix.
+///
+/// A search skips nearly all records of a backup, so this looks at the key in place first.
 private struct KeySelection {
   private static let slash = UInt8(ascii: "/")
+  /// The tag of `mvccpb.KeyValue.key`.
+  private static let keyTag: UInt8 = 1 << 3 | 2
 
-  private let wanted: Set<ArraySlice<UInt8>>
-  private let prefixLengths: [Int]
+  /// In order, and without the keys that a prefix among them covers.
+  private var wanted: [Bytes] = []
 
   init(_ keys: [Bytes]) {
-    wanted = Set(keys.map { $0[...] })
-    prefixLengths = Array(Set(keys.filter { $0.last == Self.slash }.map(\.count)))
+    for key in keys.sorted(by: { isOrdered($0, before: $1) })
+    where wanted.last.map({ Self.covers($0, key[...]) }) != true {
+      wanted.append(key)
+    }
+  }
+
+  private static func covers(_ selector: Bytes, _ key: ArraySlice<UInt8>) -> Bool {
+    selector.last == slash ? key.starts(with: selector) : key.elementsEqual(selector)
+  }
+
+  /// Only the last selector that does not come after a key can cover it.
+  private func contains(_ key: ArraySlice<UInt8>) -> Bool {
+    var range = wanted.indices
+    while !range.isEmpty {
+      let middle = range.lowerBound + range.count / 2
+      let isBefore = key.lexicographicallyPrecedes(wanted[middle])
+      range = isBefore ? range.lowerBound..<middle : middle + 1..<range.upperBound
+    }
+    return range.lowerBound > 0 && Self.covers(wanted[range.lowerBound - 1], key)
+  }
+
+  /// Whether a record starts with a key that is not selected. Every encoder puts the key first.
+  private func skips(_ stored: Bytes) -> Bool {
+    guard stored.first == Self.keyTag else { return false }
+    var reader = ByteReader(stored, in: 1..<stored.count)
+    guard let key = try? reader.readLengthDelimited() else { return false }
+    return !contains(stored[key])
   }
 
   /// Decodes a record, or returns nil if its key is not selected.
   func version(of record: SnapshotRecord, at time: WallTime?, isCompacted: Bool) throws
     -> RecordVersion?
   {
-    let pair = try Mvccpb_KeyValue(serializedBytes: record.stored)
-    let key = Bytes(pair.key)
+    if skips(record.stored) { return nil }
+    let pair = try Record.decode(revision: record.revision, stored: record.stored)
     // A `StoredRecord` cannot show that this key came too late to make the store a mirror's copy.
-    if key == MirrorKeys.state, pair.createRevision > MirrorKeys.firstRevision.rawValue {
-      return nil
-    }
+    let isLateState = pair.key == MirrorKeys.state && pair.createRevision > MirrorKeys.firstRevision
+    guard contains(pair.key[...]), !isLateState else { return nil }
 
-    let isBelowPrefix = prefixLengths.contains {
-      $0 < key.count && key[$0 - 1] == Self.slash && wanted.contains(key[..<$0])
-    }
-    guard isBelowPrefix || wanted.contains(key[...]) else { return nil }
-
-    let found = StoredRecord(key: key, value: Bytes(pair.value), modRevision: record.revision.main)
+    let found = StoredRecord(key: pair.key, value: pair.value, modRevision: record.revision.main)
     return RecordVersion(
       found, number: pair.version, isCompacted: isCompacted, seconds: time?.seconds,
       author: record.author)

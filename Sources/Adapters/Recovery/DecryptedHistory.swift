@@ -12,6 +12,8 @@ package struct DecryptedHistory: RecordHistory {
     (self.base, self.keys) = (base, keys)
   }
 
+  package func reach() async throws -> HistoryReach { try await base.reach() }
+
   @discardableResult
   package func forEachVersion(of wanted: [Bytes], _ body: (RecordVersion) throws -> Void)
     async throws -> Revision
@@ -28,6 +30,17 @@ package struct DecryptedHistory: RecordHistory {
   ) async throws {
     try await base.forEachChange(below: keys.prefix.stored(prefix), in: revisions) {
       body(keys.readable($0))
+    }
+  }
+
+  package func forEachWrite(
+    below prefix: Bytes, after start: Revision, through last: Revision?,
+    where isWanted: (StoredRecord) -> Bool, body: (StoredRecord, ChangeAuthor?) throws -> Void
+  ) async throws -> Revision {
+    try await base.forEachWrite(below: keys.prefix.stored(prefix), after: start, through: last) {
+      isWanted(keys.readable($0))
+    } body: {
+      try body(keys.readable($0), $1)
     }
   }
 

@@ -5,7 +5,23 @@ internal import KeelsonStoredObjects
 
 /// What a recovery would do, or has done. It is the JSON response of a member.
 package struct RecoveryReport: Sendable {
-  package enum Action: ByteString, Sendable { case create, overwrite, unchanged, keep, conflict }
+  package enum Action: ByteString, Sendable {
+    case create, overwrite, delete, unchanged, keep, conflict
+  }
+
+  /// The writes after one revision, through another.
+  package struct Period: Hashable, Sendable {
+    package let start: Revision
+    package let end: Revision
+  }
+
+  /// Deletions around those of the recovered objects, which an undo would reverse too.
+  package struct Surroundings: Sendable {
+    package let period: Period
+    package let namespace: ByteString?
+    /// The first names of the other objects.
+    package let objects: ByteString
+  }
 
   package struct Object: Hashable, Sendable {
     /// The name as kubectl prints it, such as `deployment.apps/web`.
@@ -17,7 +33,7 @@ package struct RecoveryReport: Sendable {
     package let difference: ByteString
     package let deletedBy: ChangeAuthor?
 
-    package var isWritten: Bool { action == .create || action == .overwrite }
+    package var changesStore: Bool { [.create, .overwrite, .delete].contains(action) }
   }
 
   /// Where the objects come from, with their revisions.
@@ -33,6 +49,21 @@ package struct RecoveryReport: Sendable {
   package let refusal: ByteString?
   /// Identifies the planned writes.
   package let digest: ByteString
+  package internal(set) var surroundings: Surroundings?
+  /// For an undo: the revisions whose writes it has selected from.
+  package internal(set) var period: Period?
+  /// The revisions of its own writes, once they are made.
+  package internal(set) var written: Period?
+
+  /// Takes the outcome of each step, and the notices.
+  mutating func describe(_ plan: RecoveryPlan, showsContents: Bool) {
+    objects = plan.steps.map { Object($0, isUndo: plan.isUndo, showsContents: showsContents) }
+    omissions = plan.notices.filter(\.isOmission).map(\.message)
+    notes = plan.notices.filter { !$0.isOmission }.map(\.message)
+    written = plan.writtenRevisions.map {
+      Period(start: Revision($0.lowerBound.rawValue - 1), end: $0.upperBound)
+    }
+  }
 }
 
 extension RecoveryReport {
@@ -48,6 +79,13 @@ extension RecoveryReport {
       source: response.string("source"), objects: objects, omissions: texts("omissions"),
       notes: texts("notes"), warnings: texts("warnings"), refusal: response["refusal"]?.string,
       digest: response.string("plan"))
+
+    period = Period(response["period"])
+    written = Period(response["written"])
+    if let around = response["surroundings"], let period = Period(around["period"]) {
+      surroundings = Surroundings(
+        period: period, namespace: around["namespace"]?.string, objects: around.string("objects"))
+    }
   }
 
   package var value: Value {
@@ -58,26 +96,43 @@ extension RecoveryReport {
         "name": .string($0.title), "reason": .string($0.reason),
       ]).with("namespace", $0.namespace.map(Value.string)).with("deletedBy", $0.deletedBy?.value)
     }
+    let around = surroundings.map {
+      Value.object(["objects": .string($0.objects), "period": $0.period.value])
+        .with("namespace", $0.namespace.map(Value.string))
+    }
     return Value.object([
       "notes": texts(notes), "objects": .array(items), "omissions": texts(omissions),
       "plan": .string(digest), "source": .string(source), "warnings": texts(warnings),
-    ]).with("refusal", refusal.map(Value.string))
+    ]).with("refusal", refusal.map(Value.string)).with("surroundings", around)
+      .with("period", period?.value).with("written", written?.value)
+  }
+}
+
+extension RecoveryReport.Period {
+  fileprivate init?(_ value: Value?) {
+    guard let value else { return nil }
+    self.init(start: Revision(value.number("after")), end: Revision(value.number("through")))
+  }
+
+  fileprivate var value: Value {
+    .object(["after": .integer(start.rawValue), "through": .integer(end.rawValue)])
   }
 }
 
 extension RecoveryReport.Object {
-  init(_ item: RecoveryPlan.Item, showsContents: Bool) {
+  fileprivate init(_ step: RecoveryStep, isUndo: Bool, showsContents: Bool) {
     let (action, reason): (RecoveryReport.Action, ByteString) =
-      switch item.action {
+      switch step.action {
       case .create: (.create, "")
       case .overwrite: (.overwrite, "")
+      case .delete: (.delete, "")
       case .unchanged: (.unchanged, "")
       case .keep: (.keep, "")
-      case .conflict(let reason): (.conflict, reason)
+      case .conflict(let conflict): (.conflict, conflict.message(isUndo: isUndo))
       }
+    let hasDifference = action == .overwrite || showsContents && (!isUndo || step.changesStore)
     self.init(
-      title: item.title, namespace: item.namespace, action: action, reason: reason,
-      difference: action == .overwrite || showsContents ? item.difference : "",
-      deletedBy: item.deletedBy)
+      title: step.title, namespace: step.namespace, action: action, reason: reason,
+      difference: hasDifference ? step.difference : "", deletedBy: step.deletedBy)
   }
 }

@@ -23,6 +23,8 @@ package struct RecoveryRequest: Sendable {
   package var isDryRun = false
   /// The digest of the plan that the user has confirmed. Another plan is not executed.
   package var expectedPlan: ByteString?
+  /// If it is set, the request selects the writes to `objects` after `moment`.
+  package var undo: UndoRequest?
 
   package init() {}
 
@@ -34,14 +36,12 @@ package struct RecoveryRequest: Sendable {
     moment = try body["at"]?.string.map(PastMoment.init)
     timeline = body["timeline"]?.string.flatMap { TimelineID(String($0)) }
     expectedPlan = body["plan"]?.string
+    undo = try body["undo"].map(UndoRequest.init)
     for (name, flag) in Self.flags { self[keyPath: flag] = body[name] == true }
 
-    // A field that is misspelled or of another type must not widen the request.
     guard !objects.isEmpty else { throw .badRequest("objects must not be empty") }
-    let understood = value.with("at", body["at"]?.string.map(Value.string))
-    for member in body.object?.members ?? [] where understood[member.name] != member.value {
-      throw .badRequest("the field \(GoText.quoted(member.name)) is unknown or invalid")
-    }
+    let time = body["at"]?.string.map(Value.string)
+    try body.checkFields(against: value.with("at", time).with("undo", body["undo"]))
   }
 
   private static var flags: [(ByteString, WritableKeyPath<Self, Bool>)] {
@@ -63,7 +63,7 @@ package struct RecoveryRequest: Sendable {
     var body = Value.object(["objects": .array(items)])
     for (name, text) in texts { body = body.with(name, text.map(Value.string)) }
     for (name, flag) in Self.flags { body = body.with(name, .bool(self[keyPath: flag])) }
-    return body
+    return body.with("undo", undo?.value)
   }
 
   func search(in table: ResourceTable) throws -> RecoverySearch {
@@ -88,6 +88,15 @@ package struct RecoveryRequest: Sendable {
       filter = { labels?.matches($0) ?? true && fields?.matches($0) ?? true }
     }
     return RecoverySearch(selections, in: table, filter: filter)
+  }
+}
+
+extension Value {
+  /// Throws for a field that is misspelled or of another type, which must not widen a request.
+  func checkFields(against understood: Value) throws(APIError) {
+    for member in object?.members ?? [] where understood[member.name] != member.value {
+      throw .badRequest("the field \(GoText.quoted(member.name)) is unknown or invalid")
+    }
   }
 }
 

@@ -146,7 +146,7 @@ extension StoreRecovery {
   }
 
   /// Returns the catalog of the requested timeline, or else of the store's own.
-  private func catalog(
+  func catalog(
     in archive: Archive, _ scope: CatalogScope, own: TimelineID?, _ warnings: inout [ByteString]
   ) throws -> TimelineCatalog {
     if let timeline = request.timeline { return try archive.catalogs(only: timeline, scope)[0] }

@@ -8,7 +8,7 @@ package import KeelsonPrimitives
 package import KeelsonSerialization
 package import KeelsonStoredObjects
 
-/// Brings deleted objects back. keelsonctl runs it on the etcd API, and a member on its own store.
+/// Runs `recover` and `undo`. keelsonctl runs it on the etcd API, and a member on its own store.
 package struct StoreRecovery {
   package enum Origin {
     case history
@@ -21,7 +21,7 @@ package struct StoreRecovery {
   package struct Preparation {
     package fileprivate(set) var plan: RecoveryPlan
     package let report: RecoveryReport
-    fileprivate let search: RecoverySearch
+    fileprivate let goal: RecoveryGoal
     fileprivate let findings: Findings
   }
 
@@ -30,14 +30,35 @@ package struct StoreRecovery {
     var source: String
     var moment: (revision: Revision, time: WallTime)?
     var warnings: [ByteString] = []
+    var surroundings: RecoveryReport.Surroundings?
+    var period: RecoveryReport.Period?
+  }
+
+  /// Why nothing may be written.
+  private enum Refusal: Equatable {
+    case controllerManager
+    case budget(ByteString)
+    case losses
+    case changedSincePreview
+
+    var message: ByteString {
+      switch self {
+      case .controllerManager: ByteString(ControllerManagerCheck.advice)
+      case .budget(let reason): "nothing was written: \(reason)"
+      case .losses:
+        "nothing was written, because other objects could be deleted: save or detach them, and add --force"
+      case .changedSincePreview:
+        "nothing was written, because the objects have changed since the preview; try again"
+      }
+    }
   }
 
   let request: RecoveryRequest
   let keys: EncryptionKeys
-  private let store: any WritableObjectStore
+  let store: any WritableObjectStore
   let history: DecryptedHistory
   /// The flags that select older states than the history has.
-  private let olderStates: String
+  let olderStates: String
   /// Whether the members are known to have the key of a value that `keys` cannot decrypt.
   package var membersDecrypt: (StoredRecord) -> Bool = { _ in false }
 
@@ -55,6 +76,17 @@ package struct StoreRecovery {
 
   /// Finds the objects, and compares them with the store.
   package func prepare(from origin: Origin) async throws -> Preparation {
+    var (goal, findings) =
+      if let undo = request.undo {
+        try await findWrites(undo, in: origin)
+      } else {
+        try await findObjects(in: origin)
+      }
+    goal.overwrites = request.overwrites
+    return try await prepare(goal, findings, expecting: request.expectedPlan)
+  }
+
+  private func findObjects(in origin: Origin) async throws -> (RecoveryGoal, Findings) {
     var search = try request.search(in: await store.table())
     search.storageRoot = keys.prefix.root
     var findings = try await fill(&search, from: origin)
@@ -67,16 +99,26 @@ package struct StoreRecovery {
     if let lost = search.missing.first(where: { $0.name != nil })
       ?? (search.objects.isEmpty && search.undecided.isEmpty ? search.missing.first : nil)
     {
-      let lines = [notFound(lost, in: findings.source, origin)] + findings.warnings.map(String.init)
-      throw SourceFailure(lines.joined(separator: "\n"))
+      let error = await notFound(lost, in: findings.source, origin)
+      throw SourceFailure(([error] + findings.warnings.map(String.init)).joined(separator: "\n"))
     }
-    return try await prepare(search, findings, expecting: request.expectedPlan)
+
+    let revisions = search.revisions.union([findings.moment?.revision].compactMap(\.self)).sorted()
+    let span = revisions.count > 1 ? " at revisions \(revisions[0]) to " : " at revision "
+    findings.source += revisions.last.map { "\(span)\($0)" } ?? ""
+    findings.source += findings.moment.map { ", written by \($0.time.text)" } ?? ""
+    findings.surroundings = search.widerAccident.map {
+      .init(
+        period: .init(start: $0.start, end: $0.end), namespace: $0.namespace,
+        objects: $0.lostObjects)
+    }
+    return (search.goal, findings)
   }
 
   /// Compares the same objects with the store again. Their history may be compacted by now.
   package func prepare(again earlier: Preparation) async throws -> Preparation {
     let table = try await store.table()
-    let written = earlier.plan.items.filter(\.isWritten).map(\.reference)
+    let written = earlier.plan.steps.filter(\.changesStore).map(\.reference)
     let crds = Set(written.filter { $0.type.isA(.customResourceDefinitions) }.map(\.name))
     for object in written
     where table.type(ofKey: object.key) == nil && !crds.contains(object.type.qualifiedName) {
@@ -84,62 +126,53 @@ package struct StoreRecovery {
         "nothing was written, because the CRD of \(object.title) has been deleted")
     }
 
-    var search = earlier.search
-    search.addKinds(of: table)
-    return try await prepare(search, earlier.findings, expecting: earlier.report.digest)
+    var goal = earlier.goal
+    goal.addKinds(of: table)
+    return try await prepare(goal, earlier.findings, expecting: earlier.report.digest)
   }
 
-  private func prepare(
-    _ search: RecoverySearch, _ findings: Findings, expecting expected: ByteString?
-  )
+  private func prepare(_ goal: RecoveryGoal, _ findings: Findings, expecting expected: ByteString?)
     async throws -> Preparation
   {
-    let plan = try await RecoveryPlan(
-      search, in: store, overwrites: request.overwrites, membersDecrypt: membersDecrypt)
-
-    let revisions = search.revisions.union([findings.moment?.revision].compactMap(\.self)).sorted()
-    let span = revisions.count > 1 ? " at revisions \(revisions[0]) to " : " at revision "
-    let time = findings.moment.map { ", written by \($0.time.text)" } ?? ""
-    let source = findings.source + (revisions.last.map { "\(span)\($0)" } ?? "") + time
+    let live = try await LiveState(for: goal, in: store, history, membersDecrypt: membersDecrypt)
+    let plan = RecoveryPlan(from: live, to: goal)
 
     var warnings = findings.warnings
-    var digest = plan.digest
-    let losses = try await plan.losses(after: search, in: history).joined(separator: ", ")
-    if !losses.isEmpty {
+    if !plan.losses.isEmpty {
+      let losses = plan.losses.joined(separator: ", ")
       warnings.append("warning: replacing a live object could delete \(losses)")
-      digest += ByteString(CRC32C.checksum(Bytes(losses.utf8), continuing: 0), radix: 16)
     }
-    var refusal =
-      request.isForced ? nil : try await obstacle(to: plan, search, hasLosses: !losses.isEmpty)
-    if !request.isForced, refusal != ByteString(ControllerManagerCheck.advice),
-      try await ControllerManagerCheck(store: store, history: history)
-        .remembersDeletion(of: plan.keysOfUnknownOwnership(after: search), orOf: [])
+
+    let manager = ControllerManagerCheck(store: store, history: history)
+    var refusal = request.isForced ? nil : try await obstacle(to: plan, manager)
+    if !request.isForced, refusal != .controllerManager,
+      try await manager.remembersDeletion(of: plan.ownership.unknown, orOf: [])
     {
       warnings.append(ControllerManagerCheck.warning)
     }
-    if refusal == nil, let expected, expected != digest {
-      refusal = "nothing was written, because the objects have changed since the preview; try again"
+    if refusal == nil, let expected, expected != plan.digest {
+      refusal = .changedSincePreview
     }
 
-    let report = RecoveryReport(
-      source: ByteString(source), objects: objects(of: plan), omissions: plan.omissions,
-      notes: plan.notes, warnings: warnings, refusal: refusal, digest: digest)
-    return Preparation(plan: plan, report: report, search: search, findings: findings)
+    var report = RecoveryReport(
+      source: ByteString(findings.source), objects: [], omissions: [], notes: [],
+      warnings: warnings,
+      refusal: refusal?.message, digest: plan.digest, surroundings: findings.surroundings,
+      period: findings.period)
+    report.describe(plan, showsContents: request.showsContents)
+    return Preparation(plan: plan, report: report, goal: goal, findings: findings)
   }
 
-  /// Returns why nothing may be written. Losses come last, because their remedy skips all checks.
-  private func obstacle(to plan: RecoveryPlan, _ search: RecoverySearch, hasLosses: Bool)
-    async throws -> ByteString?
+  /// Losses come last, because their remedy skips all checks.
+  private func obstacle(to plan: RecoveryPlan, _ manager: ControllerManagerCheck) async throws
+    -> Refusal?
   {
-    let manager = ControllerManagerCheck(store: store, history: history)
-    let owners = plan.ownerKeys(after: search)
-    if try await manager.remembersDeletion(of: plan.revivedOwnership, orOf: owners) {
-      return ByteString(ControllerManagerCheck.advice)
+    if try await manager.remembersDeletion(of: plan.ownership.revived, orOf: plan.ownership.owners)
+    {
+      return .controllerManager
     }
-    if let reason = await plan.budgetRefusal(in: store) { return "nothing was written: \(reason)" }
-    guard hasLosses else { return nil }
-    return
-      "nothing was written, because other objects could be deleted: save or detach them, and add --force"
+    if let reason = await plan.budgetRefusal(in: store) { return .budget(reason) }
+    return plan.losses.isEmpty ? nil : .losses
   }
 
   /// Writes the objects, checks that they stay, and returns the outcome for each.
@@ -150,15 +183,10 @@ package struct StoreRecovery {
     try await preparation.plan.execute(in: store, at: stamp)
     try await Task.sleep(for: Self.settleTime)
     try await preparation.plan.confirm(in: store)
-    var report = preparation.report
-    report.objects = objects(of: preparation.plan)
-    report.omissions = preparation.plan.omissions
-    report.notes = preparation.plan.notes
-    return report
-  }
 
-  private func objects(of plan: RecoveryPlan) -> [RecoveryReport.Object] {
-    plan.items.map { .init($0, showsContents: request.showsContents) }
+    var report = preparation.report
+    report.describe(preparation.plan, showsContents: request.showsContents)
+    return report
   }
 
   private func fill(_ search: inout RecoverySearch, from origin: Origin) async throws -> Findings {
@@ -172,9 +200,8 @@ package struct StoreRecovery {
     }
 
     if let moment = request.moment {
-      guard let revision = try await states.revision(at: moment) else {
-        throw moment.tooOld(in: name, hint: isBackup ? "" : "; add \(olderStates)")
-      }
+      let revision = try await states.requireRevision(
+        at: moment, in: name, hint: isBackup ? "" : "; add \(olderStates)")
       try await search.addObjects(at: revision, in: states)
     } else if isBackup {
       try await search.addDeletedObjects(inBackup: states, of: history)
@@ -186,7 +213,7 @@ package struct StoreRecovery {
   }
 
   private func notFound(_ selection: RecoverySearch.Selection, in source: String, _ origin: Origin)
-    -> String
+    async -> String
   {
     let title =
       selection.name.map(selection.type.title) ?? "matching \(selection.type.qualifiedName)"
@@ -194,9 +221,11 @@ package struct StoreRecovery {
     guard request.moment == nil else { return "\(source) has no \(title)\(place) at that point" }
     guard case .history = origin else {
       let condition: String = selection.name == nil ? " that the store lacks" : ""
-      return "\(source) has no \(title)\(place)\(condition)"
+      return "\(source) has no \(title)\(place)\(condition)" + (await searchedPeriod(of: origin))
     }
-    return "\(source) has no deletion of \(title)\(place). For an older one, add \(olderStates);"
-      + " for an earlier state of a live object, add --at or --revision"
+    let period = await searchedPeriod(
+      of: origin, hint: ". For an older deletion, add \(olderStates)")
+    return "\(source) has no deletion of \(title)\(place)\(period)."
+      + " For an earlier state of a live object, add --at or --revision"
   }
 }

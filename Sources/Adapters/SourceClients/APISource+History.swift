@@ -23,6 +23,7 @@ extension APISource {
       }
       if gaps.compacted == .zero {
         (gaps.compacted, backups) = (Revision(floor), page["backupsBefore"]?.integerValue)
+        gaps.reportedReach = HistoryReach(page["reach"])
       }
       return page
     }
@@ -57,7 +58,8 @@ extension APISource {
   {
     let query =
       historyQuery(selection.type, in: selection.namespace) + [
-        ("user", selection.author ?? ""), selection.sinceParameter,
+        ("user", selection.author ?? ""), selection.sinceParameter, selection.untilParameter,
+        ("controllers", selection.omitsControllers ? "count" : "mark"),
       ]
     var (gaps, unlisted, wantsMore) = (HistoryGaps(), [ByteString](), true)
     func pass(_ entries: [Value]) -> Bool {
@@ -70,20 +72,22 @@ extension APISource {
             StoreChange(
               change.string("action"), of: change.string("resource") + "/" + change.string("name"),
               in: change["namespace"]?.string, at: Revision(change.number("revision")),
-              seconds: Timestamp.seconds(entry.string("time")), by: ChangeAuthor(entry["author"])))
+              seconds: Timestamp.seconds(entry.string("time")), by: ChangeAuthor(entry["author"]),
+              isControllerWork: change["byController"] == true))
         }
       }
       return wantsMore
     }
 
     var page = try await history(query)
-    gaps.add(of: page)
+    try gaps.add(of: page, for: selection)
     while pass(page.list("items")), let before = page["before"]?.integerValue {
       page = try await history(query + [("before", ByteString(before))])
-      gaps.add(of: page)
+      try gaps.add(of: page, for: selection)
     }
     if wantsMore, page["isComplete"] == nil {
       gaps.compacted = Revision(page.number("compactedRevision"))
+      gaps.reportedReach = HistoryReach(page["reach"])
       try await readBackups(
         before: page["backupsBefore"]?.integerValue, query, selection, &gaps, pass)
     }
@@ -107,7 +111,7 @@ extension APISource {
     gaps.compacted = .zero
     while let before = next {
       let page = try await history(query + [("backups", "true"), ("before", ByteString(before))])
-      gaps.add(of: page)
+      try gaps.add(of: page, for: selection)
       next = body(page.list("items")) ? page["before"]?.integerValue : nil
     }
   }
@@ -115,7 +119,16 @@ extension APISource {
 
 extension HistoryGaps {
   /// Adds what a page of the history says that it lacks.
-  fileprivate mutating func add(of page: Value) {
+  fileprivate mutating func add(of page: Value, for selection: HistoryQuery) throws {
+    // Each page is checked, because during an upgrade they can come from different releases.
+    if selection.omitsControllers {
+      guard let count = page["controllerChanges"]?.integerValue else {
+        throw SourceFailure(
+          "--people: the member is an earlier release; read its etcd API, or its --target")
+      }
+      controllerChanges += Int(count)
+    }
+
     let omission = page["omitted"]?.string.map { "the list lacks \($0)" as ByteString }
     for case let warning? in [page["gap"]?.string, omission] where !warnings.contains(warning) {
       warnings.append(warning)
@@ -126,5 +139,9 @@ extension HistoryGaps {
 extension HistoryQuery {
   fileprivate var sinceParameter: (String, ByteString) {
     ("since", since.map { PastMoment.time($0, text: "").parameter } ?? "")
+  }
+
+  fileprivate var untilParameter: (String, ByteString) {
+    ("until", until.map { PastMoment.time($0, text: "").parameter } ?? "")
   }
 }

@@ -177,7 +177,9 @@ package final class APISource: ObjectSource {
     do { return try await get(String(InspectionEndpoint.history.rawValue), query) } catch let
       failure as SourceFailure
     {
-      if failure.status == 410, let moment = traits.moment { throw moment.tooOld() }
+      if failure.status == 410, let moment = traits.moment {
+        throw SourceFailure("\(moment.argument()): \(failure.message)")
+      }
       try await requireKeelson(for: "history", after: failure.status)
       throw failure
     }

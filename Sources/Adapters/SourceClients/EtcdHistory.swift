@@ -8,7 +8,7 @@ package import KeelsonStoredObjects
 
 /// The history of a running store since its last compaction, through the etcd API.
 package struct EtcdHistory: RecordHistory {
-  private let store: KeelsonStore
+  let store: KeelsonStore
   private let readsTimes: Bool
 
   private var client: StoreClient { store.client }
@@ -62,6 +62,21 @@ package struct EtcdHistory: RecordHistory {
     ) {
       body(StoredRecord($0))
     }
+  }
+
+  package func forEachWrite(
+    below prefix: Bytes, after start: Revision, through last: Revision?,
+    where isWanted: (StoredRecord) -> Bool, body: (StoredRecord, ChangeAuthor?) throws -> Void
+  ) async throws -> Revision {
+    let current = try await client.range(RangeRequest(.key(prefix))).header.revision
+    let end = min(current, last ?? current)
+    try await follow([prefix], from: start.next, to: end, oldEtcdVersion()) { pair in
+      let record = StoredRecord(pair)
+      if isWanted(record) {
+        try await body(record, author(of: pair))
+      }
+    }
+    return end
   }
 
   package func records(

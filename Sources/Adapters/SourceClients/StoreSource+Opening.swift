@@ -21,9 +21,8 @@ extension StoreSource {
     let history = DecryptedHistory(EtcdHistory(store, readsTimes: true), store.keys)
     var revision = Revision.zero
     if let moment {
-      guard let found = try await history.revision(at: moment) else { throw moment.tooOld() }
-      try await store.checkIsKnown(moment, at: found)
-      revision = found
+      revision = try await history.requireRevision(at: moment)
+      try await store.checkIsKnown(moment, at: revision)
     }
     let source = StoreSource(store, at: revision)
     (source.history, source.traits.moment) = (history, moment)
@@ -73,6 +72,7 @@ extension StoreSource {
           try body(version)
         }
         var gaps = HistoryGaps(compacted: omissions.compacted)
+        gaps.reportedReach = HistoryReach(oldest: omissions.compacted, cause: .backup)
         gaps.warnings = omissions.warnings.map { ByteString($0) }
         return gaps
       }

@@ -22,14 +22,17 @@ struct PastVersions: Sendable {
   /// Returns nil unless the object is the parent of a set, or is encrypted and could be one.
   init?(of object: PastObject, at revision: Revision?, root: Bytes) {
     guard object.type.isA(.secrets) || object.type.isA(.configMaps) else { return nil }
-    let tooling = StoredValue(object.record.value).object?
-      .string("metadata", "annotations", "applyset.kubernetes.io/tooling")
-    guard object.record.isEncrypted || tooling?.hasPrefix("keelson/") == true else { return nil }
+    guard object.record.isEncrypted || Self.isParent(object.record) else { return nil }
 
     parent = object
     self.revision = revision
     prefix = ApplySetKeys.prefix(
       ofParent: root + object.record.key.dropFirst(ResourceType.root.utf8.count))
+  }
+
+  static func isParent(_ record: StoredRecord) -> Bool {
+    let tooling = record.object?.string("metadata", "annotations", "applyset.kubernetes.io/tooling")
+    return tooling?.hasPrefix("keelson/") == true
   }
 
   /// Returns the sets with their records. An error must not stop the recovery of the objects,

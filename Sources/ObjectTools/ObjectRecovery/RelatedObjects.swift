@@ -23,7 +23,7 @@ struct RelatedObjects {
   init(to roots: [PastObject], in table: ResourceTable) {
     let places = Set(roots.map { $0.type.isA(.namespaces) ? $0.name : $0.namespace })
     let hasClusterScopedRoot = roots.contains { !$0.type.isNamespaced }
-    let prefixes = table.types.filter(Self.isRecovered).flatMap { type -> [Bytes] in
+    let prefixes = table.types.filter { !$0.isTransient }.flatMap { type -> [Bytes] in
       // A cluster-scoped object can own any object, and only it can own another cluster-scoped one.
       // But the recovery of a Namespace must not read all pods of a cluster.
       if places.contains(nil) || hasClusterScopedRoot && !type.isDerived {
@@ -43,10 +43,6 @@ struct RelatedObjects {
     !object.isContainer && namespaces?.contains(object.namespace ?? "") != false
   }
 
-  private static func isRecovered(_ type: ResourceType) -> Bool {
-    !type.isEvent && !type.isA(.leases)
-  }
-
   private static func container(_ root: PastObject) -> ByteString? {
     if root.type.isA(.namespaces) { return "namespace/" + root.name }
     return root.type.isA(.customResourceDefinitions) ? "crd/" + root.name : nil
@@ -54,7 +50,7 @@ struct RelatedObjects {
 
   /// Returns a record's type, and the roots that contain it. Nil if it cannot be related.
   private func place(of record: StoredRecord) -> (type: ResourceType, containers: [ByteString])? {
-    guard !record.value.isEmpty, let type = table.type(ofKey: record.key), Self.isRecovered(type),
+    guard !record.value.isEmpty, let type = table.type(ofKey: record.key), !type.isTransient,
       let identity = type.identity(ofKey: record.key)
     else { return nil }
     if let namespace = identity.namespace, namespaces?.contains(namespace) == false {

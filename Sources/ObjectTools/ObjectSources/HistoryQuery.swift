@@ -1,20 +1,26 @@
 package import KeelsonAPIMachinery
 package import KeelsonPrimitives
+package import KeelsonStoredObjects
 
 /// Selects a part of a source's history. A source may return more, so callers apply `matches`.
 package struct HistoryQuery {
   /// The start of the period, as the time since 1970.
   package var since: Duration?
+  /// The end of the period, which includes it.
+  package var until: Duration?
   package var author: ByteString?
   package var type: ResourceType?
   package var namespace: ByteString?
   /// Whether a member reads its backup target too. `since` implies it, if the store lacks that period.
   package var usesBackups = false
+  /// Whether a list of changes only counts the work of controllers. Every source must do so, or fail.
+  package var omitsControllers = false
 
   package init() {}
 
   package func matches(_ seconds: Int64?, _ author: ChangeAuthor?) -> Bool {
     if let since, seconds ?? .min < since.components.seconds { return false }
+    if let until, seconds ?? .min > until.components.seconds { return false }
     return self.author.map { author?.involves($0) == true } ?? true
   }
 }
@@ -23,11 +29,21 @@ package struct HistoryQuery {
 package struct HistoryGaps {
   /// The revision up to which the history is compacted, or zero.
   package var compacted = Revision.zero
+  /// The number of changes that `omitsControllers` has left out.
+  package var controllerChanges = 0
   /// Whether a backup target has older history, which was not read.
   package var hasBackups = false
   package var warnings: [ByteString] = []
+  /// What the source has reported about its oldest revision.
+  package var reportedReach: HistoryReach?
 
   package init(compacted: Revision = .zero) { self.compacted = compacted }
+
+  /// Where the history that was read begins. An earlier release reports only the revision.
+  package var reach: HistoryReach {
+    if let reportedReach, reportedReach.oldest == compacted { return reportedReach }
+    return HistoryReach(oldest: compacted, cause: .unknown)
+  }
 }
 
 /// The creation, modification or deletion of an object.
@@ -39,12 +55,19 @@ package struct StoreChange {
   package let revision: Revision
   package let seconds: Int64?
   package let author: ChangeAuthor?
+  /// False if the source cannot tell.
+  package let isControllerWork: Bool
 
   package init(
     _ action: ByteString, of title: ByteString, in namespace: ByteString?, at revision: Revision,
-    seconds: Int64?, by author: ChangeAuthor?
+    seconds: Int64?, by author: ChangeAuthor?, isControllerWork: Bool
   ) {
-    (self.action, self.title, self.namespace) = (action, title, namespace)
-    (self.revision, self.seconds, self.author) = (revision, seconds, author)
+    self.action = action
+    self.title = title
+    self.namespace = namespace
+    self.revision = revision
+    self.seconds = seconds
+    self.author = author
+    self.isControllerWork = isControllerWork
   }
 }

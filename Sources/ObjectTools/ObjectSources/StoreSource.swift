@@ -1,5 +1,6 @@
 internal import KeelsonAPIMachinery
 package import KeelsonAccess
+internal import KeelsonDependencies
 package import KeelsonDocuments
 package import KeelsonManifests
 internal import KeelsonObjectPrinting
@@ -99,23 +100,50 @@ package final class StoreSource: ObjectSource {
   {
     let prefix = query.type?.prefix(namespace: query.namespace) ?? Bytes(ResourceType.root.utf8)
     let table = try await kinds().table
-    var (found, hasAuthors) = ([StoreChange](), false)
-    let gaps = try await forEachVersion(of: prefix, query) { version in
-      let (key, author) = (version.record.key, version.author)
+    var found: [StoreChange] = []
+    var controllerChanges = 0
+    var hasAuthors = false
+    var values: [Bytes: Bytes] = [:]
+
+    var gaps = try await forEachVersion(of: prefix, query) { version in
+      let (record, author) = (version.record, version.author)
       hasAuthors = hasAuthors || author != nil
-      guard !version.isCompacted, query.matches(version.seconds, author),
-        let type = table.type(ofKey: key), let identity = type.identity(ofKey: key),
+      guard let type = table.type(ofKey: record.key),
+        let identity = type.identity(ofKey: record.key),
         query.namespace == nil || query.namespace == identity.namespace,
         query.type != nil || !ObjectChange.isRoutine(type)
       else { return }
+
+      // The compacted versions are the whole store, which is too much to hold for a mere hint.
+      let previous = values.removeValue(forKey: record.key)
+      if version.number > 0, query.omitsControllers || !version.isCompacted {
+        values[record.key] = record.value
+      }
+
+      guard !version.isCompacted, query.matches(version.seconds, author) else { return }
       // Once authors are recorded, a modification without one is a status update.
       if hasAuthors, author == nil, version.number > 1, !ObjectChange.isRoutine(type) { return }
+
+      let write = PastWrite(
+        type, identity, version: version.number, from: previous.flatMap { StoredValue($0).object },
+        to: StoredValue(record.value).object, by: author)
+      let isControllerWork = write.isControllerWork
+      if query.omitsControllers, isControllerWork {
+        controllerChanges += 1
+        return
+      }
+
+      // A controller removes an object that has finalizers, so the user's write must say "deleted".
+      let isDeletion = version.number == 0 || query.omitsControllers && write.kind == .deletion
       found.append(
         StoreChange(
-          version.number == 0 ? "deleted" : version.number == 1 ? "created" : "modified",
+          isDeletion ? "deleted" : version.number == 1 ? "created" : "modified",
           of: type.qualifiedName + "/" + identity.name, in: identity.namespace,
-          at: version.record.modRevision, seconds: version.seconds, by: author))
+          at: record.modRevision, seconds: version.seconds, by: author,
+          isControllerWork: isControllerWork))
     }
+
+    gaps.controllerChanges = controllerChanges
     _ = found.reversed().allSatisfy(body)
     return gaps
   }
@@ -133,7 +161,12 @@ package final class StoreSource: ObjectSource {
     let compacted = try await history.forEachVersion(of: [key]) {
       if last == .zero || $0.record.modRevision <= last { try body($0) }
     }
-    return HistoryGaps(compacted: compacted)
+    var gaps = HistoryGaps(compacted: compacted)
+    if compacted != .zero {
+      // The versions are shown already, and the cause must not make the command fail.
+      gaps.reportedReach = try? await history.reach()
+    }
+    return gaps
   }
 
   package func apply(

@@ -28,6 +28,8 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
   public var isDryRun = false
   /// Whether running pods and undecodable objects are removed immediately. Finalizers still apply.
   public var isForced = false
+  /// Whether admission policies and webhooks are bypassed.
+  package var skipsPolicies = false
 
   /// `now` returns seconds since 1970.
   public init(in store: Store, now: @escaping @Sendable () -> Int64) {
@@ -71,7 +73,7 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
         at: RequestStamp(seconds: now(), random: 0))
     } catch { throw .rejected(error) }
     do throws(StoreFailure) {
-      write.policies = try await policies.read(in: store)
+      write.policies = skipsPolicies ? AdmissionPolicies() : try await policies.read(in: store)
       if write.needsKinds { write.kinds = try await policies.readKinds(in: store) }
     } catch { throw .store(error) }
     return write

@@ -6,6 +6,9 @@ public import KeelsonSerialization
 ///
 /// In all methods, a key that ends with a slash is a prefix.
 package protocol RecordHistory {
+  /// Returns how far back the history reaches, and why.
+  func reach() async throws -> HistoryReach
+
   /// Passes the versions of some keys to `body`, oldest first for each key.
   /// - Returns: the revision up to which the history is compacted, or zero.
   @discardableResult
@@ -16,6 +19,15 @@ package protocol RecordHistory {
   func forEachChange(
     below prefix: Bytes, in revisions: ClosedRange<Revision>, _ body: (StoredRecord) -> Void)
     async throws
+
+  /// Like `forEachChange`, but with authors, which can cost a request for each wanted change.
+  /// - Parameter last: nil, or a revision in the future, for all that the history has.
+  /// - Returns: the last revision that was read.
+  func forEachWrite(
+    below prefix: Bytes, after start: Revision, through last: Revision?,
+    where isWanted: (StoredRecord) -> Bool,
+    body: (_ record: StoredRecord, _ author: ChangeAuthor?) throws -> Void
+  ) async throws -> Revision
 
   /// Returns the records of some keys at a revision, or in the last state for nil.
   func records(
@@ -68,15 +80,12 @@ package enum PastMoment: Sendable {
   /// The time since 1970, and how the user wrote it.
   case time(Duration, text: String)
 
-  /// Returns the error for a moment before the last compaction.
-  package func tooOld(in source: String = "the store's history", hint: String = "") -> SourceFailure
-  {
-    let flag: String =
-      switch self {
-      case .revision(let revision): "--revision \(revision)"
-      case .time(_, let text): "--at \(text)"
-      }
-    return SourceFailure("\(flag): \(source) does not reach back that far\(hint)")
+  /// Returns the moment as the user gave it, for an error.
+  package func argument(_ timeFlag: String = "--at") -> String {
+    switch self {
+    case .revision(let revision): "--revision \(revision)"
+    case .time(_, let text): "\(timeFlag) \(text)"
+    }
   }
 }
 

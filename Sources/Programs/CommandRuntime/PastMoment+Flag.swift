@@ -1,3 +1,4 @@
+internal import Glibc
 internal import KeelsonDocuments
 internal import KeelsonEnvironment
 internal import KeelsonLinuxEnvironment
@@ -5,7 +6,8 @@ internal import KeelsonPrimitives
 package import KeelsonStoredObjects
 
 extension PastMoment {
-  /// Parses the value of `--at` or `--to-time`: a duration before now, or an RFC 3339 time.
+  /// Parses the value of `--at` or `--to-time`: a duration before now, an RFC 3339 time, or a time
+  /// of today in the local time zone.
   package init(at text: String, flag: String = "--at") throws(Failure) {
     let now = Duration.nanoseconds(LinuxClock().wallTime().nanoseconds)
     // Go's durations have no days, so those are parsed here, as in 1d and 1d12h.
@@ -14,7 +16,7 @@ extension PastMoment {
     let rest = days == nil ? text : parts[1].isEmpty ? "0" : String(parts[1])
     if let age = GoSyntax.duration(rest), age >= .zero {
       self = .time(now - age - .seconds(86_400 * Int(days ?? 0)), text: text)
-    } else if let seconds = Timestamp.seconds(ByteString(text)) {
+    } else if let seconds = Timestamp.seconds(ByteString(text)) ?? Self.today(at: text, now) {
       guard .seconds(seconds) <= now else {
         throw .badArguments("\(flag) \(text) is in the future")
       }
@@ -27,5 +29,37 @@ extension PastMoment {
         "\(flag) \"\(text)\" is neither a duration such as 10m nor a time such as 2026-01-31T12:00:00Z"
       )
     }
+  }
+
+  /// Parses the start of a period. A time without a fraction includes its whole second.
+  package init(since text: String) throws(Failure) {
+    try self.init(at: text, flag: "--since")
+    if case .time(let time, _) = self,
+      time.components.attoseconds == Duration.nanoseconds(999_999_999).components.attoseconds
+    {
+      self = .time(time - .seconds(1), text: text)
+    }
+  }
+
+  /// Returns the Unix time of `HH:MM` or `HH:MM:SS`.
+  private static func today(at text: String, _ now: Duration) -> Int64? {
+    let parts = text.split(separator: ":", omittingEmptySubsequences: false)
+    let numbers = parts.filter { $0.count <= 2 && $0.allSatisfy(\.isNumber) }.compactMap {
+      Int32($0)
+    }
+    guard (2...3).contains(parts.count), numbers.count == parts.count, numbers[0] < 24,
+      numbers.allSatisfy({ $0 < 60 })
+    else { return nil }
+
+    var seconds = time_t(now.components.seconds)
+    var local = unsafe tm()
+    tzset()
+    unsafe localtime_r(&seconds, &local)
+    unsafe local.tm_hour = numbers[0]
+    unsafe local.tm_min = numbers[1]
+    unsafe local.tm_sec = numbers.count == 3 ? numbers[2] : 0
+    // The library finds out whether daylight saving time applied then.
+    unsafe local.tm_isdst = -1
+    return Int64(unsafe mktime(&local))
   }
 }

@@ -18,6 +18,8 @@ struct MemoryStore: StoreView, MemoryDriver {
   private var keys: [Bytes] = []
   private(set) var revision: Int64 = 100
   private var changes: [(key: Bytes, value: Bytes?)] = []
+  /// All versions, oldest first. That of a deletion is empty.
+  private(set) var history: [StoredRecord] = []
   /// Whether to simulate a disk failure.
   var isBroken = false
   /// Whether a controller tracks quota usage.
@@ -45,6 +47,7 @@ struct MemoryStore: StoreView, MemoryDriver {
   mutating func put(_ key: Bytes, _ value: Bytes?) {
     revision += 1
     changes.append((key, value))
+    history.append(StoredRecord(key: key, value: value ?? [], modRevision: Revision(revision)))
     if records[key] == nil, value != nil { keys.insert(key, at: place(of: key)) }
     if records[key] != nil, value == nil { keys.remove(at: place(of: key)) }
     records[key] = value.map {

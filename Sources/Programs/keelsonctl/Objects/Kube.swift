@@ -13,8 +13,8 @@ struct Kube: AsyncParsableCommand {
       CommandGroup(
         name: "Object",
         subcommands: [
-          KubeGet.self, KubeDescribe.self, KubeDelete.self, KubeHistory.self, KubeRecover.self,
-          KubeExplain.self, KubeResources.self,
+          KubeGet.self, KubeDescribe.self, KubeDelete.self, KubeHistory.self, KubeUndo.self,
+          KubeRecover.self, KubeExplain.self, KubeResources.self,
         ]),
       CommandGroup(
         name: "Access review",

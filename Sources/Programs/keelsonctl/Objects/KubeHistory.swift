@@ -18,7 +18,7 @@ struct KubeHistory: AsyncParsableCommand {
     abstract: "Shows who has changed an object or the store, when, and how.",
     usage: """
       keelsonctl kube history [options] <kind> <name> | <kind>/<name>
-      keelsonctl kube history [options] [<kind>] --since <time> | --user <name>
+      keelsonctl kube history [options] [<kind>] --since <time> | --user <name> | --people
       """,
     discussion: """
       For an object, the command shows all versions since the last compaction, the oldest first, \
@@ -26,11 +26,13 @@ struct KubeHistory: AsyncParsableCommand {
       leader's. If the store has none, as etcd, they come from the object's metadata.
 
       Without a name, it lists the changes in all namespaces, except those of Leases, Events and \
-      status. There, --user means --author, unless --author or a password is given too.
+      status. There, --user means --author, unless --author or a password is given too. \
+      --people shows what people and their tools did, and only counts the work of controllers.
       """,
     examples: [
       "keelsonctl kube history deployment web -n shop",
       "keelsonctl kube history deploy/web -o table",
+      "keelsonctl kube history --since 1h --people",
       "keelsonctl kube history --since 1h --user ann",
       "keelsonctl kube get deploy/web -o yaml --revision 1200",
     ])
@@ -58,6 +60,12 @@ struct KubeHistory: AsyncParsableCommand {
     help: "Only the changes of this period (1h, 7d), or since this time (2026-01-31T12:00:00Z).")
   var since: String?
 
+  @Option(valueName: "time", help: "Only the changes up to this long ago, or up to this time.")
+  var until: String?
+
+  @Flag(help: "In a list, leave out the changes by controllers.")
+  var people = false
+
   @Option(
     valueName: "name", help: "Only the changes by this user, also while impersonating another.")
   var author: String?
@@ -77,14 +85,9 @@ struct KubeHistory: AsyncParsableCommand {
         .badFeature, "unsupported output format \"\(output ?? "")\": there are diff, table, yaml")
     }
     try scope.check()
-    var selection = HistoryQuery()
-    (selection.author, selection.usesBackups) = (try author.map(Self.userName), fromBackups)
-    if let since, case .time(let time, _) = try PastMoment(at: since, flag: "--since") {
-      if source.snapshot != nil { throw Failure.badArguments("a snapshot has no times") }
-      // Times are shown in whole seconds, and the first of them is included.
-      selection.since = .seconds(time.components.seconds)
-    }
+    let selection = try selection()
     if words.count < 2, words.first?.contains("/") != true { return try await list(selection) }
+    if people { throw Failure.badArguments("--people is for lists, and takes no object's name") }
     if scope.allNamespaces {
       throw Failure.badArguments("names cannot be combined with --all-namespaces")
     }
@@ -115,14 +118,37 @@ struct KubeHistory: AsyncParsableCommand {
     unseen.report(since: selection.since, after: compacted)
     if count == 0 {
       gaps.report(of: nil)
-      let limit =
-        ", and no trace of it after revision \(compacted), up to which history is compacted"
-        + gaps.hint
+      let limit = ", and the history has no trace of it. It \(gaps.reach.predicate)\(gaps.hint)"
       throw Failure(
         .error, "\(type.qualifiedName) \"\(name)\" not found" + (compacted == .zero ? "" : limit))
     }
     if printer.count == 0 { Output.writeError("No changes match.\n") }
     gaps.report(of: isComplete ? nil : "versions")
+  }
+
+  private func selection() throws -> HistoryQuery {
+    var selection = HistoryQuery()
+    selection.author = try author.map(Self.userName)
+    selection.usesBackups = fromBackups
+    selection.omitsControllers = people
+
+    // Times are shown in whole seconds, and the period includes its first and its last.
+    selection.since = try wholeSeconds(of: since, flag: "--since")
+    selection.until = try wholeSeconds(of: until, flag: "--until").map {
+      $0 + .nanoseconds(999_999_999)
+    }
+    if let since = selection.since, let until = selection.until, until < since {
+      throw Failure.badArguments("--until is earlier than --since")
+    }
+    return selection
+  }
+
+  private func wholeSeconds(of text: String?, flag: String) throws -> Duration? {
+    guard let text, case .time(let time, _) = try PastMoment(at: text, flag: flag) else {
+      return nil
+    }
+    if source.snapshot != nil { throw Failure.badArguments("a snapshot has no times") }
+    return .seconds(time.components.seconds)
   }
 
   /// Lists the changes of all objects, or of one kind.
@@ -131,9 +157,10 @@ struct KubeHistory: AsyncParsableCommand {
     if author == nil, let name = flags?.selection.userName.take() ?? takeAuthor(from: &global) {
       selection.author = try Self.userName(name)
     }
-    guard selection.author != nil || selection.since != nil else {
+    guard selection.author != nil || since != nil || until != nil || people else {
       throw Failure.badArguments(
-        "kube history command needs the kind and the name of one object, --since or --user")
+        "kube history command needs the kind and the name of one object, --since, --user or --people"
+      )
     }
     guard output ?? "table" == "table",
       try self.source.moment() == nil || self.source.archive.target != nil
@@ -155,8 +182,10 @@ struct KubeHistory: AsyncParsableCommand {
 
     let unseen = try await (source as? StoreSource)?.unseenPeriods() ?? []
     var rows: [[ByteString]] = []
+    var controllerRows = 0
     var gaps = try await source.changes(selection) { [selection] change in
       guard selection.matches(change.seconds, change.author) else { return true }
+      controllerRows += change.isControllerWork ? 1 : 0
       let seconds = unseen.hideTime(of: change.revision) ? nil : change.seconds
       rows.append([
         seconds.map(Timestamp.text) ?? "<unknown>", ByteString(change.revision.rawValue),
@@ -175,12 +204,24 @@ struct KubeHistory: AsyncParsableCommand {
       Output.write(
         layout.lines(rows.reversed().map { $0.map(TerminalText.printable) }, withTitles: true))
     }
+
+    if gaps.controllerChanges > 0 {
+      let count = gaps.controllerChanges
+      Output.writeError("\(count) \(count == 1 ? "change" : "changes") by controllers left out\n")
+    } else if selection.author == nil, controllerRows * 2 > rows.count {
+      Output.writeError(
+        "Note: controllers made \(controllerRows) of these \(rows.count) changes;"
+          + " --people leaves them out\n")
+    }
     unseen.report(since: selection.since, after: gaps.compacted)
-    gaps.report(of: "changes")
+    // What was compacted before the period is not missing from it.
+    let start = selection.since?.components.seconds ?? .min
+    let isCovered = gaps.reach.seconds.map { $0 < start } ?? false
+    gaps.report(of: isCovered ? nil : "changes")
   }
 
   /// Takes a service account also in the short form of the review's commands.
-  private static func userName(_ word: String) throws -> ByteString {
+  static func userName(_ word: String) throws -> ByteString {
     word.hasPrefix("sa/") ? try AccessSubject(arguments: [word]).user().name : ByteString(word)
   }
 
@@ -200,8 +241,7 @@ extension HistoryGaps {
   fileprivate func report(of items: String?) {
     for warning in warnings { Output.writeError("Warning: \(TerminalText.printable(warning))\n") }
     guard compacted != .zero, let items else { return }
-    Output.writeError(
-      "earlier \(items) are compacted: history begins at revision \(compacted)\(hint)\n")
+    Output.writeError("earlier \(items) are not shown: \(reach)\(hint)\n")
   }
 }
 

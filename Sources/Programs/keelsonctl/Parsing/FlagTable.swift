@@ -19,14 +19,14 @@ enum FlagTable {
     "help", "version", "prefix", "from-key", "range", "prev-kv", "ignore-value", "ignore-lease",
     "with-cluster", "fail-on-unchecked", "fetch-remote-bases", "render",
     "remove-drift", "take-ownership", "allow-other-namespaces", "ignore-pods", "resource-names",
-    "indirect",
+    "indirect", "people",
     "keys-only", "count-only", "print-value-only", "stream", "interactive", "progress-notify",
     "physical", "once", "keys", "cluster", "recursive", "dry-run", "all-namespaces",
     "skip-hash-check", "drop-unknown", "no-password", "detail", "listen", "no-dest-prefix",
     "dest-insecure-transport", "diff", "prune", "watch", "watch-only", "output-watch-events",
     "no-headers", "show-labels", "show-kind", "show-managed-fields", "ignore-not-found", "all",
     "force", "learner", "promote-when-ready", "replace", "cut-over", "overwrite", "without-users",
-    "auto-compact", "start", "from-backups", "skip-key-check",
+    "auto-compact", "start", "from-backups", "skip-key-check", "delete-volumes",
     "auto-defrag", "yes", "allow-unencrypted", "finish", "restart", "encrypt", "include-secrets",
   ]
 
@@ -62,10 +62,10 @@ enum FlagTable {
     "source-cert", "pod-network-cidr",
     "source-key", "source-user", "source-password", "quiet", "cut-over-timeout",
     "load", "duration", "keep", "at", "backup-dir", "backup-retention", "target", "key-file",
-    "timeline", "voters", "metrics-urls",
+    "timeline", "voters", "metrics-urls", "until",
     "to-revision", "to-time", "backup", "retention", "thinning", "encryption-provider-config",
     "kube-ca-file", "kube-ca-key-file", "certificate-authority", "kubeconfig", "context",
-    "etcd-prefix", "exclude", "by", "since", "author",
+    "etcd-prefix", "exclude", "by", "since", "author", "until-revision", "release",
   ]
 
   /// The flags for which an empty value means none, as in etcdctl.

@@ -23,7 +23,8 @@ struct Plugin: ParsableCommand {
           Validate.self, Diff.self, Apply.self, Rollback.self, ApplySetCommand.self, Export.self,
         ]),
       CommandGroup(
-        name: "History", subcommands: [KubeGet.self, KubeHistory.self, KubeRecover.self]),
+        name: "History",
+        subcommands: [KubeGet.self, KubeHistory.self, KubeUndo.self, KubeRecover.self]),
       CommandGroup(
         name: "Access review",
         subcommands: [KubeWhoCan.self, KubeRights.self, KubeCheckAccess.self, KubeSuggestRole.self]),

@@ -64,7 +64,7 @@ struct SourceOptions: ParsableArguments {
     let moment = try moment()
     try checkChoice(manifests)
     if let manifests, manifests.first != nil { return try await manifests.open(in: namespace) }
-    guard let (backup, revision) = try backup(at: moment) else {
+    guard let (backup, revision) = try await backup(at: moment) else {
       return try await server.open(global, at: moment)
     }
     let source = try StoreSource.backup(backup, at: revision, server.encryption.keys())
@@ -72,14 +72,11 @@ struct SourceOptions: ParsableArguments {
     return source
   }
 
-  private func backup(at moment: PastMoment?) throws -> (BackupHistory, Revision?)? {
+  private func backup(at moment: PastMoment?) async throws -> (BackupHistory, Revision?)? {
     if let snapshot {
       let backup = try BackupHistory(snapshotArgument: snapshot)
       guard let moment else { return (backup, nil) }
-      guard let revision = try backup.revision(at: moment) else {
-        throw moment.tooOld(in: snapshot)
-      }
-      return (backup, revision)
+      return (backup, try await backup.requireRevision(at: moment, in: snapshot))
     }
     guard archive.target != nil else { return nil }
     let opened = try archive.open().caching

@@ -36,6 +36,21 @@ struct MemberHistory: RecordHistory {
     }
   }
 
+  func forEachWrite(
+    below prefix: Bytes, after start: Revision, through last: Revision?,
+    where isWanted: (StoredRecord) -> Bool, body: (StoredRecord, ChangeAuthor?) throws -> Void
+  ) throws -> Revision {
+    let current = member.store.completeRevision
+    let end = min(current, last ?? current)
+    try follow([prefix], from: start.next, to: end) {
+      let record = StoredRecord($0)
+      if isWanted(record) {
+        try body(record, member.author(of: record.modRevision))
+      }
+    }
+    return end
+  }
+
   func records(at keys: [Bytes], revision: Revision?, where isWanted: (StoredRecord) -> Bool) throws
     -> [StoredRecord]
   {

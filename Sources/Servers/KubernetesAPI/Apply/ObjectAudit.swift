@@ -113,21 +113,22 @@ final class ObjectAudit: Sendable {
     }
   }
 
-  /// Records a recovered object as a create or an update, which the policy's rules know.
+  /// Records a recovered object as a create, an update or a delete, which the policy's rules know.
   /// - Parameter isCommitted: nil before the write.
   /// - Throws: if the log is in blocking mode and cannot be written.
-  func record(recoveryOf item: RecoveryPlan.Item, isCommitted: Bool?) throws(APIError) {
-    let (verb, object) = (item.action == .create ? "create" : "update", item.reference)
+  func record(recoveryOf step: RecoveryStep, isCommitted: Bool?) throws(APIError) {
+    let verb = step.verb
+    let object = step.reference
     guard var record = makeRecord(verb, object) else { return }
     record.setRequestName(object.name)
     record.annotations = AuditAnnotations()
-    record.annotations?.add("keelson.dev/recovered-revision", "\(item.revision)")
+    record.annotations?.add("keelson.dev/recovered-revision", "\(step.revision)")
     guard let isCommitted else {
       if !log.addAhead(record) { throw AuditedRequest.unlogged }
       return
     }
     if !isCommitted { record.setError(APIError(409, "Conflict", "the write was not confirmed")) }
-    record.setStatusCode(!isCommitted ? 409 : item.action == .create ? 201 : 200)
+    record.setStatusCode(!isCommitted ? 409 : step.action == .create ? 201 : 200)
     records.withLock { $0[Self.slot(verb, object)] = (verb, record, !isCommitted) }
   }
 

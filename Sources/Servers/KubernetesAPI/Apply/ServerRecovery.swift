@@ -10,7 +10,7 @@ internal import KeelsonRecovery
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects
 
-/// A recovery by a member, with its own keys and backup target.
+/// A recovery or an undo by a member, with its own keys and backup target.
 struct ServerRecovery: Sendable {
   let store: MemberObjectStore
   let audit: ObjectAudit?
@@ -24,14 +24,16 @@ struct ServerRecovery: Sendable {
         request, in: store, history: MemberHistory(store: store),
         keys: store.context.store.encryption.keys ?? .none, olderStates: "--from-backups")
       var preparation = try await recovery.prepare(from: request.usesBackups ? backups() : .history)
-      for item in preparation.plan.items {
-        try checkVeto(of: "get", item.reference)
-        if item.isWritten {
-          try checkVeto(of: item.action == .create ? "create" : "update", item.reference)
+      for step in preparation.plan.steps {
+        try checkVeto(of: "get", step.reference)
+        if step.changesStore {
+          try checkVeto(of: step.verb, step.reference)
         }
       }
       // The report can show the contents of each object.
-      for item in preparation.plan.items { try audit?.recordRead("get", item.reference) }
+      for step in preparation.plan.steps {
+        try audit?.recordRead("get", step.reference)
+      }
       if request.isDryRun || preparation.report.refusal != nil {
         await audit?.finish(failure: nil)
         return preparation.report
@@ -61,16 +63,16 @@ struct ServerRecovery: Sendable {
   private func execute(_ preparation: inout StoreRecovery.Preparation, _ recovery: StoreRecovery)
     async throws -> RecoveryReport
   {
-    let planned = preparation.plan.items
-    for item in planned where item.isWritten {
-      try audit?.record(recoveryOf: item, isCommitted: nil)
+    let planned = preparation.plan.steps
+    for step in planned where step.changesStore {
+      try audit?.record(recoveryOf: step, isCommitted: nil)
     }
     let outcome: Result<RecoveryReport, any Error>
     do { outcome = .success(try await recovery.execute(&preparation)) } catch {
       outcome = .failure(error)
     }
-    for (item, done) in zip(planned, preparation.plan.items) where item.isWritten {
-      try audit?.record(recoveryOf: item, isCommitted: done.isCommitted)
+    for (step, done) in zip(planned, preparation.plan.steps) where step.changesStore {
+      try audit?.record(recoveryOf: step, isCommitted: done.isCommitted)
     }
     await audit?.finish(failure: nil)
     return try outcome.get()
@@ -79,6 +81,17 @@ struct ServerRecovery: Sendable {
   private func backups() throws -> StoreRecovery.Origin {
     let (archive, own) = try store.context.openBackups()
     return .archive(archive, own: own)
+  }
+}
+
+extension RecoveryStep {
+  /// The verb of the request that would make the same change.
+  var verb: ByteString {
+    switch action {
+    case .create: "create"
+    case .delete: "delete"
+    default: "update"
+    }
   }
 }
 

@@ -36,36 +36,78 @@ extension Inspection {
     }
   }
 
-  /// Reads segments from the newest to the oldest, and no full backup.
+  /// A run of transactions that was read from segments.
+  private struct ArchivedEntries {
+    /// Newest first.
+    var entries: [TimelineEntry] = []
+    /// The revision at which the next page starts, unless the history ends here.
+    var next: Revision?
+    var gap: Value?
+  }
+
   private func timeline(in archive: Archive, _ catalog: TimelineCatalog) throws -> Value {
-    var (items, last, gap) = ([Value](), try newestRevision(), Value?.none)
+    // Counting reads a full backup for each page, and most of its entries are then left out.
+    let counts = controllerWork == .count
+    let wanted = counts ? KubernetesLimits.inspectedChanges : KubernetesLimits.inspectionItems
+    let limit = counts ? KubernetesLimits.inspectedChanges : KubernetesLimits.timelineChanges
+    var found = try entries(in: archive, catalog, wanted: wanted, fromSegmentMax: limit)
+    if counts {
+      try reclassify(&found.entries, in: archive, catalog)
+    }
+
+    var page = emptyPage
+    for entry in found.entries {
+      guard page.items.count < KubernetesLimits.timelineChanges else {
+        return page.value.with("before", .integer(entry.revision.next.rawValue))
+          .with("gap", found.gap)
+      }
+      page.append(entry)
+    }
+    return page.value.with("before", found.next.map { .integer($0.next.rawValue) })
+      .with("gap", found.gap)
+  }
+
+  /// Reads segments from the newest to the oldest, and no full backup.
+  private func entries(
+    in archive: Archive, _ catalog: TimelineCatalog, wanted: Int, fromSegmentMax: Int
+  ) throws -> ArchivedEntries {
     let since = try sinceTime() ?? WallTime(nanoseconds: 0)
+    let until = try time("until") ?? WallTime(nanoseconds: .max)
+    var last = try newestRevision()
+    // A segment has the time of its last revision, so the first later one may start in the period.
+    if let later = catalog.segments.first(where: { $0.time > until }) {
+      last = min(last, later.end.revision)
+    }
+
+    var result = ArchivedEntries()
     // Each page lists the target again, so it gets more time than one from the store.
     let deadline = ContinuousClock.now + .seconds(5)
-    while .now < deadline, items.count < KubernetesLimits.inspectionItems, gap == nil {
+    while .now < deadline, result.entries.count < wanted, result.gap == nil {
       // Of segments that overlap, the one that starts last is the shortest.
       let earlier = catalog.segments.filter { $0.start.revision < min(last, $0.end.revision) }
       guard let end = earlier.map({ min(last, $0.end.revision) }).max(),
         let segment = earlier.last(where: { $0.end.revision >= end })
       else {
-        return Value.object(["items": .array(items)])
-          .with("gap", try gapAtStart(of: catalog, through: last))
+        result.gap = try gapAtStart(of: catalog, through: last)
+        return result
       }
-      gap = Self.gap(after: end, through: last)
-      if segment.time < since { return Value.object(["items": .array(items)]).with("gap", gap) }
+      result.gap = Self.gap(after: end, through: last)
+      if segment.time < since { return result }
 
-      var (found, events, stamp) = (Deque<Value>(), [WatchEvent](), Value.null)
+      var (found, events, stamp) = (Deque<TimelineEntry>(), [WatchEvent](), Value.null)
       var next = segment.start.revision
       func endTransaction() throws {
         if let entry = try entry(events, stamp) { found.append(entry) }
         events = []
-        if found.count > KubernetesLimits.timelineChanges {
-          next = Revision(found.removeFirst().number("revision"))
+        if found.count > fromSegmentMax {
+          next = found.removeFirst().revision
         }
       }
       try archive.forEachRecord(in: segment, of: catalog.timeline) { stored, time in
         let revision = stored.revision.main
-        guard revision <= last, time >= since, isWanted(stored.author) else { return }
+        guard revision <= last, time >= since, time <= until, isWanted(stored.author) else {
+          return
+        }
         if events.first?.revision.main != revision {
           try endTransaction()
           stamp = Self.stamp(revision, time.seconds, stored.author)
@@ -74,11 +116,40 @@ extension Inspection {
         events.append(WatchEvent(record: record, previous: nil))
       }
       try endTransaction()
-      items += found.reversed()
+      result.entries += found.reversed()
       last = next
     }
-    return Value.object(["before": .integer(last.next.rawValue), "items": .array(items)])
-      .with("gap", gap)
+    result.next = last
+    return result
+  }
+
+  /// Classifies changes again with the states before them, which segments lack.
+  ///
+  /// A change that no full backup leads to stays as it is, and so counts as a person's if in doubt.
+  private func reclassify(
+    _ entries: inout [TimelineEntry], in archive: Archive, _ catalog: TimelineCatalog
+  ) throws {
+    var positions: [Bytes: [Revision: (entry: Int, change: Int)]] = [:]
+    for (index, entry) in entries.enumerated() {
+      for (offset, change) in entry.changes.enumerated() {
+        positions[change.key, default: [:]][change.revision] = (index, offset)
+      }
+    }
+    guard let oldest = entries.last?.revision, let newest = entries.first?.revision,
+      let base = catalog.backups.last(where: { $0.position.revision < oldest })
+        ?? catalog.backups.first
+    else { return }
+
+    let plan = catalog.chain(from: base).stopping(at: .revision(newest))
+    var latest: [Bytes: Record] = [:]
+    _ = try BackupHistory(plan, in: archive).forEachVersion(of: Array(positions.keys)) { version in
+      let key = version.record.key
+      let event = WatchEvent(record: Record(version), previous: latest[key])
+      latest[key] = event.record.isTombstone ? nil : event.record
+
+      guard let (entry, change) = positions[key]?[version.record.modRevision] else { return }
+      classify(&entries[entry].changes[change], event, by: version.author)
+    }
   }
 
   /// Reads one full backup and its segments. Returns versions newest first, or with `revision` one change.

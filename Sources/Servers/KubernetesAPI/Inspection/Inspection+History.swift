@@ -102,10 +102,12 @@ extension Inspection {
   var isComplete: Bool { query.flag("complete") == true }
   var usesBackups: Bool { query.flag("backups") == true }
 
-  func sinceTime() throws(APIError) -> WallTime? {
-    guard let text = query["since"], !text.isEmpty else { return nil }
+  func sinceTime() throws(APIError) -> WallTime? { try time("since") }
+
+  func time(_ parameter: ByteString) throws(APIError) -> WallTime? {
+    guard let text = query[parameter], !text.isEmpty else { return nil }
     guard case .time(let time, _)? = try? PastMoment(text) else {
-      throw .badRequest("since must be an RFC 3339 time")
+      throw .badRequest("\(parameter) must be an RFC 3339 time")
     }
     return WallTime(nanoseconds: time.saturatingNanoseconds)
   }
@@ -132,7 +134,7 @@ extension Inspection {
   private func selectedRevision() throws(APIError) -> Revision {
     guard let at = query["at"] else { return context.member.store.completeRevision }
     guard let revision = try context.member.revision(at: PastMoment(at)) else {
-      throw APIError(410, "Expired", "the store's history does not reach back that far")
+      throw APIError(410, "Expired", ByteString(context.member.reach().refusal()))
     }
     return revision
   }
@@ -158,6 +160,7 @@ extension Inspection {
       if !hasTimeLeft || bytes > KubernetesLimits.inspectionBytes { break }
     }
     return Value.object(["compactedRevision": .integer(compacted.rawValue), "items": .array(items)])
+      .with("reach", context.member.reach().value)
       .with("backupsBefore", resumed == nil ? try backupsBefore(compacted) : nil)
       .withMetadata { $0["continue"] = next <= last ? .string("\(next)") : nil }
   }

@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonDependencies
 internal import KeelsonDocuments
 internal import KeelsonEnvironment
 internal import KeelsonKubernetesRuntime
@@ -9,6 +10,7 @@ internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
 internal import KeelsonRequests
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 extension Inspection {
   /// A new version of an apply set, whose batch has one revision for each write.
@@ -22,6 +24,9 @@ extension Inspection {
   /// objects that the user may list.
   func timeline() throws(APIError) -> Value {
     if let type { try authorize("list", type, in: namespace) }
+    guard controllerWork != nil || (query["controllers"] ?? "").isEmpty else {
+      throw .badRequest("controllers must be count or mark")
+    }
     let page = usesBackups ? try historyInBackups(of: nil) : try timelineInStore()
     // A user with limited rights always gets the notice, so that it reveals no hidden change.
     let isLimited = type == nil && !mayListEverything(in: namespace)
@@ -30,43 +35,56 @@ extension Inspection {
   }
 
   private func timelineInStore() throws(APIError) -> Value {
-    let (newest, compacted) = (try newestRevision(), context.member.store.compactedRevision)
+    let compacted = context.member.store.compactedRevision
     let start = max(try revision("after") ?? .zero, try sinceRevision() ?? .zero)
     let floor = max(start, compacted)
+    var newest = try newestRevision()
+    if let until = try time("until") {
+      newest = min(newest, context.member.revision(at: until) ?? compacted)
+    }
 
-    var (items, last, changes) = ([Value](), newest, 0)
-    while last > floor, changes < KubernetesLimits.timelineChanges,
-      last == newest || hasTimeLeft && items.count < KubernetesLimits.inspectionItems
+    var found = emptyPage
+    var last = newest
+    while last > floor, found.listedChanges < KubernetesLimits.timelineChanges,
+      last == newest || hasTimeLeft && found.items.count < KubernetesLimits.inspectionItems
     {
       let candidate = try newestCandidate(through: last)
       if candidate < last {
         last = candidate
         continue
       }
-      var found = try events(last...last)
-      let applied = found?.last.flatMap(appliedVersion)
+      var written = try events(last...last)
+      let applied = written?.last.flatMap(appliedVersion)
       let first = max(floor.next, applied?.first ?? last)
-      if first < last { found = try events(first...last) }
+      if first < last { written = try events(first...last) }
 
-      if let found {
-        if let entry = try entry(found, stamp(last), applied) {
-          items.append(entry)
-          changes += entry.list("changes").count
+      if let written {
+        if let entry = try entry(written, stamp(last), applied) {
+          found.append(entry)
         }
       } else if mayListEverything() || wantedUser == nil {
         // The transaction may have changed only hidden objects, so neither a filter nor the entry may reveal its author.
         let shown = mayListEverything() ? try stamp(last) : try stamp(last).with("author", nil)
-        items.append(shown.with("changes", .array([])).with("tooLarge", true))
+        found.appendTooLarge(shown)
       }
       last = Revision(first.rawValue - 1)
     }
-    let page = Value.object([
-      "compactedRevision": .integer(compacted.rawValue), "items": .array(items),
-      "revision": .integer(newest.rawValue),
-    ])
+
+    let page = found.value.with("compactedRevision", .integer(compacted.rawValue))
+      .with("revision", .integer(newest.rawValue))
     if last > floor { return page.with("before", .integer(last.next.rawValue)) }
     if start >= compacted { return page.with("isComplete", true) }
-    return page.with("backupsBefore", try backupsBefore(compacted))
+    return page.with("reach", context.member.reach().value)
+      .with("backupsBefore", try backupsBefore(compacted))
+  }
+
+  var controllerWork: ControllerWork? {
+    query["controllers"].flatMap { ControllerWork(rawValue: String($0)) }
+  }
+
+  var emptyPage: TimelinePage {
+    let limit = isComplete ? KubernetesLimits.inspectedChanges : KubernetesLimits.inspectionItems
+    return TimelinePage(controllers: controllerWork, listedMax: limit)
   }
 
   /// Whether the timeline includes the routine changes, which have no author.
@@ -113,12 +131,13 @@ extension Inspection {
 
   /// Describes one transaction, or returns nil if it has nothing to show.
   func entry(_ events: [WatchEvent], _ stamp: Value, _ applied: AppliedVersion? = nil)
-    throws(APIError) -> Value?
+    throws(APIError) -> TimelineEntry?
   {
-    let limit = isComplete ? KubernetesLimits.inspectedChanges : KubernetesLimits.inspectionItems
     let showsAll = query.flag("all") == true
     let hidesBookkeeping = query.flag("bookkeeping") == false
-    var (changes, count) = ([Value](), Int64(0))
+    let classifies = controllerWork != nil
+    let author = ChangeAuthor(stamp["author"])
+    var changes: [TimelineEntry.Change] = []
     for event in events {
       let key = event.record.key
       guard key != applied?.parent, let type = table.type(ofKey: key),
@@ -131,25 +150,35 @@ extension Inspection {
 
       if hidesBookkeeping, Self.isBookkeeping(event, type, stamp) { continue }
 
-      if changes.count < limit {
-        // A change of status with an author is no routine one: it can be the approval of a
-        // certificate.
-        let isDeliberate = stamp["author"] != nil && !ObjectChange.hasDerivedStatus(type)
-        let action = isDeliberate ? event.record.action : action(event, type)
-        if action == "status", !showsAll { continue }
-        changes.append(
-          Self.reference(type, identity).with("action", action).with(
-            "revision", .integer(event.revision.main.rawValue)))
+      // A change of status with an author is no routine one: it can be the approval of a
+      // certificate.
+      let isDeliberate = author != nil && !ObjectChange.hasDerivedStatus(type)
+      let action = isDeliberate ? event.record.action : action(event, type)
+      if action == "status", !showsAll { continue }
+
+      var change = TimelineEntry.Change(
+        type: type, identity: identity, revision: event.revision.main, action: action)
+      if classifies {
+        classify(&change, event, by: author)
       }
-      count += 1
+      changes.append(change)
     }
-    guard count > 0 else { return nil }
-    return stamp.with("changes", .array(changes)).with("count", .integer(count)).with(
-      "applySet", try applied.flatMap(describe))
+    if changes.isEmpty { return nil }
+    return TimelineEntry(
+      stamp: stamp.with("applySet", try applied.flatMap(describe)), changes: changes)
+  }
+
+  func classify(_ change: inout TimelineEntry.Change, _ event: WatchEvent, by author: ChangeAuthor?)
+  {
+    let record = event.record
+    let write = PastWrite(
+      change.type, change.identity, version: record.isTombstone ? 0 : record.version,
+      from: event.previous.flatMap(object), to: object(record), by: author)
+    change.classify(as: write)
   }
 
   /// Whether the server has made a change for its own purposes. What its controllers delete is
-  /// the users' data, and so is what it applies from a folder.
+  /// the users' data, and so is what it applies from a folder. The console of 0.3 asks for this.
   private static func isBookkeeping(_ event: WatchEvent, _ type: ResourceType, _ stamp: Value)
     -> Bool
   {

@@ -14,12 +14,15 @@ struct LastVersions {
   /// An object that is being deleted is not among them.
   private(set) var alive: [Bytes: StoredRecord] = [:]
   private(set) var deleted: [Bytes: Deletion] = [:]
+  /// The revision up to which the history is compacted, or zero.
+  private(set) var compacted = Revision.zero
 
   init(of keys: [Bytes], in source: some RecordHistory) async throws {
     if keys.isEmpty { return }
-    try await source.forEachVersion(of: keys) {
+    compacted = try await source.forEachVersion(of: keys) {
       let version = $0.record
-      let isAlive = !version.value.isEmpty && ObjectMetadata(version.value)?.isDeleted != true
+      let isAlive =
+        !version.value.isEmpty && !version.isTerminating && !HelmRelease.isUninstalling(version)
       if let record = alive[version.key], !isAlive || isSuccessor(version, of: record) {
         deleted[version.key] = Deletion(
           record: record, lastRevision: Revision(version.modRevision.rawValue - 1),

@@ -1,54 +1,19 @@
-public import KeelsonAPIMachinery
+package import KeelsonAPIMachinery
 internal import KeelsonDependencies
-public import KeelsonDocuments
-internal import KeelsonKinds
-public import KeelsonPrimitives
-public import KeelsonSerialization
+package import KeelsonDocuments
+package import KeelsonPrimitives
+internal import KeelsonSerialization
 package import KeelsonStoredObjects
 
-/// An object as it was.
-public struct PastObject: Sendable {
-  public let type: ResourceType
-  public internal(set) var record: StoredRecord
-  /// Nil if the value cannot be decoded, for example because it is encrypted.
-  let metadata: ObjectMetadata?
-  /// Whether the user named it, and not its owner, its namespace or a selector.
-  var isNamed = false
-  /// The UID that its Namespace had then, if that is known.
-  var namespaceUID: ByteString?
-
-  init(_ record: StoredRecord, of type: ResourceType) {
-    (self.type, self.record, metadata) = (type, record, ObjectMetadata(record.value))
-  }
-
-  var isContainer: Bool { type.isContainer }
-  var name: ByteString { type.identity(ofKey: record.key)?.name ?? "" }
-  var namespace: ByteString? { type.identity(ofKey: record.key)?.namespace }
-
-  var fullTitle: ByteString {
-    let title = type.title(of: name)
-    return namespace.map { "\(title) in \($0)" } ?? title
-  }
-}
-
-extension StoredRecord {
-  var isEncrypted: Bool { value.starts(with: "k8s:enc:".utf8) }
-
-  /// The `creationTimestamp`, whose text sorts by time.
-  var creation: ByteString? {
-    StoredValue(value).object?[path: "metadata", "creationTimestamp"]?.string
-  }
-}
-
 /// Finds the objects to recover: those that a user selects, with their dependents and contents.
-public struct RecoverySearch {
+package struct RecoverySearch {
   /// One object, or with a nil name all that match the filter.
-  public struct Selection: Sendable {
-    public let type: ResourceType
-    public let namespace: ByteString?
-    public let name: ByteString?
+  package struct Selection: Sendable {
+    package let type: ResourceType
+    package let namespace: ByteString?
+    package let name: ByteString?
 
-    public init(_ type: ResourceType, namespace: ByteString?, name: ByteString?) {
+    package init(_ type: ResourceType, namespace: ByteString?, name: ByteString?) {
       (self.type, self.namespace, self.name) = (type, namespace, name)
     }
 
@@ -58,27 +23,27 @@ public struct RecoverySearch {
   }
 
   /// The selections that no source has had an object for.
-  public private(set) var missing: [Selection]
-  public private(set) var objects: [PastObject] = []
+  package private(set) var missing: [Selection]
+  package private(set) var objects: [PastObject] = []
   /// The revisions from which objects were taken. It is empty if all come from the last state of a backup.
-  public private(set) var revisions: Set<Revision> = []
+  package private(set) var revisions: Set<Revision> = []
   /// The CRDs that no longer exist, and without which some custom resources cannot be recovered.
-  private(set) var lostCRDs: Set<ByteString> = []
+  private var lostCRDs: Set<ByteString> = []
   /// The keys of encrypted objects that may match the filter, or have a recovered owner.
   package private(set) var undecided: Set<Bytes> = []
   /// Whether the store's history has a later state of an object that was taken from a backup.
   package private(set) var isBehindHistory = false
   /// Whether some objects are not from the moment before their deletion.
-  private(set) var hasEarlierStates = false
+  private var hasEarlierStates = false
   /// Who began the last deletion of each selected object, if that is recorded.
-  private(set) var deleters: [Bytes: ChangeAuthor] = [:]
+  private var deleters: [Bytes: ChangeAuthor] = [:]
   /// The versions of the apply sets among the objects, by the keys of their parents.
-  private(set) var versions: [Bytes: PastVersions] = [:]
+  private var versions: [Bytes: PastVersions] = [:]
   /// The key prefix under which the objects are stored, which is a part of the keys of versions.
   package var storageRoot = Bytes(ResourceType.root.utf8)
-  private(set) var table: ResourceTable
+  private var table: ResourceTable
   /// The same, with the kinds whose CRDs have been deleted since the objects existed.
-  private(set) var pastTable: ResourceTable
+  private var pastTable: ResourceTable
   private let filter: ((Value) -> Bool)?
   /// The index in `objects` for each key.
   private var indexes: [Bytes: Int] = [:]
@@ -87,8 +52,9 @@ public struct RecoverySearch {
   /// Named objects in the last state of a backup that the store still has. They are taken only if
   /// no deletion turns up, because they may be replacements for the deleted objects.
   private var undeleted: [Bytes: PastObject] = [:]
+  private var surroundings: WiderAccident?
 
-  public init(_ selections: [Selection], in table: ResourceTable, filter: ((Value) -> Bool)?) {
+  package init(_ selections: [Selection], in table: ResourceTable, filter: ((Value) -> Bool)?) {
     (missing, self.table, self.filter) = (selections, table, filter)
     pastTable = table
   }
@@ -149,20 +115,28 @@ public struct RecoverySearch {
   /// Names the first objects that are left out because their names were used again.
   package var reusedNamesNote: ByteString? {
     if displaced.isEmpty { return nil }
-    let shown = Array(displaced.sorted().prefix(10))
-    let rest: ByteString =
-      displaced.count > shown.count ? " and \(displaced.count - shown.count) more" : ""
     return "note: several objects have had these names, and not all of them return: "
-      + shown.joined(separator: ", ") + rest
+      + displaced.sorted().listed
       + ". To choose one, give its name, with --at if necessary"
   }
 
-  /// Adds the kinds that have been defined since the search.
-  package mutating func addKinds(of current: ResourceTable) {
-    for type in current.types where type.isCustom && table.type(ofKey: type.prefix()) == nil {
-      _ = table.define(type)
-      _ = pastTable.define(type)
+  /// The objects that were found, as the goal of a plan.
+  package var goal: RecoveryGoal {
+    var goal = RecoveryGoal(table: table, pastTable: pastTable)
+    goal.targets = objects.map {
+      .init(object: $0, deletedBy: deleters[$0.key], versions: versions[$0.key])
     }
+    goal.undecided = undecided
+    goal.lostCRDs = lostCRDs
+    goal.hasEarlierStates = hasEarlierStates
+    return goal
+  }
+
+  /// The deletions around those of the objects, if they include others.
+  package var widerAccident: WiderAccident? {
+    guard var accident = surroundings else { return nil }
+    accident.lost = accident.lost.filter { indexes[$0.key] == nil }
+    return accident.lost.isEmpty ? nil : accident
   }
 
   /// Whether a missing object may have been deleted after a revision.
@@ -190,7 +164,7 @@ public struct RecoverySearch {
   private mutating func addDeletions(
     _ versions: LastVersions, except superseded: Set<Bytes>, in source: some RecordHistory
   ) async throws {
-    var roots: [(object: PastObject, revision: Revision?)] = []
+    var roots: [(object: PastObject, revision: Revision)] = []
     for deletion in versions.deleted.values.sorted(by: { $0.lastRevision < $1.lastRevision }) {
       let key = deletion.record.key
       guard !superseded.contains(key), let object = selected(deletion.record) else { continue }
@@ -201,7 +175,13 @@ public struct RecoverySearch {
       roots.append((object, deletion.lastRevision))
       deleters[key] = deleters[key] ?? deletion.author
     }
-    try await add(roots, in: source)
+    try await add(roots.map { ($0.object, $0.revision) }, in: source)
+
+    // This is only a hint, and the user may lack the right to read other objects.
+    if surroundings == nil {
+      surroundings = try? await WiderAccident(
+        around: roots, in: source, compacted: versions.compacted, table)
+    }
   }
 
   private mutating func selected(_ record: StoredRecord) -> PastObject? {
@@ -250,11 +230,11 @@ public struct RecoverySearch {
   ) async throws {
     guard let first = roots.first, let last = roots.last else { return }
     for (root, _) in roots where root.type.isA(.customResourceDefinitions) {
-      Self.define(root.record, in: &table)
-      Self.define(root.record, in: &pastTable)
+      table.define(pastCRD: root.record)
+      pastTable.define(pastCRD: root.record)
     }
     for record in try await goneCRDs(from: first.revision, to: last.revision, in: source) {
-      Self.define(record, in: &pastTable)
+      pastTable.define(pastCRD: record)
     }
     var state = RelatedObjects(to: roots.map(\.object), in: pastTable)
     var namespaces = PastNamespaces()
@@ -328,14 +308,5 @@ public struct RecoverySearch {
       }
     }
     return initial + later.values
-  }
-
-  private static func define(_ crd: StoredRecord, in table: inout ResourceTable) {
-    guard let served = StoredCRDs.served(StoredValue(crd.value), at: crd.key),
-      table.define(served) == nil
-    else { return }
-    // Another CRD has taken its kind, but its objects must be found and reported.
-    table.define(
-      served.with(path: ["spec", "names", "kind"], served[path: "spec", "names", "plural"]))
   }
 }

@@ -1,0 +1,73 @@
+package import KeelsonAPIMachinery
+internal import KeelsonDependencies
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+package import KeelsonSerialization
+
+/// An object as it was.
+package struct PastObject: Sendable {
+  package let type: ResourceType
+  package internal(set) var record: StoredRecord
+  /// Nil if the value cannot be decoded, for example because it is encrypted.
+  let metadata: ObjectMetadata?
+  /// Whether the user named it, and not its owner, its namespace or a selector.
+  var isNamed = false
+  /// The UID that its Namespace had then, if that is known.
+  var namespaceUID: ByteString?
+
+  init(_ record: StoredRecord, of type: ResourceType) {
+    self.type = type
+    self.record = record
+    metadata = ObjectMetadata(record.value)
+  }
+
+  var key: Bytes { record.key }
+  var isContainer: Bool { type.isContainer }
+  var name: ByteString { type.identity(ofKey: key)?.name ?? "" }
+  var namespace: ByteString? { type.identity(ofKey: key)?.namespace }
+  var title: ByteString { type.title(of: name) }
+  var fullTitle: ByteString { title + (namespace.map { " in \($0)" } ?? "") }
+
+  var namespaceKey: Bytes? {
+    namespace.map { ResourceType.namespaces.key(namespace: nil, name: $0) }
+  }
+
+  var crdKey: Bytes? {
+    guard type.isCustom else { return nil }
+    return ResourceType.customResourceDefinitions.key(namespace: nil, name: type.qualifiedName)
+  }
+
+  /// The key of a volume's claim.
+  var claimKey: Bytes? { type.isVolume ? Volume(record)?.claimKey : nil }
+
+  /// The key of a claim's volume.
+  var volumeKey: Bytes? {
+    guard type.isA(.persistentVolumeClaims) else { return nil }
+    let name = record.object?.string("spec", "volumeName") ?? ""
+    return name.isEmpty || name.hasSuffix("/") ? nil : Volume.type.key(namespace: nil, name: name)
+  }
+}
+
+extension StoredRecord {
+  var isEncrypted: Bool { value.starts(with: "k8s:enc:".utf8) }
+  var object: Value? { StoredValue(value).object }
+  var uid: ByteString? { ObjectMetadata(value)?.uid }
+  var isTerminating: Bool { ObjectMetadata(value)?.isDeleted == true }
+
+  /// The `creationTimestamp`, whose text sorts by time.
+  var creation: ByteString? { object?[path: "metadata", "creationTimestamp"]?.string }
+}
+
+extension ResourceType {
+  /// Whether its objects are only true for their time, as Events and Leases are.
+  var isTransient: Bool { isEvent || isA(.leases) }
+
+  var isClaimOrVolume: Bool { isVolume || isA(.persistentVolumeClaims) }
+}
+
+extension ResourceTable {
+  func title(ofKey key: Bytes?) -> ByteString {
+    guard let key, let type = type(ofKey: key) else { return "" }
+    return type.title(of: type.identity(ofKey: key)?.name ?? "")
+  }
+}

@@ -1,0 +1,129 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonDependencies
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
+
+extension Outcome {
+  /// Returns what the user must know about the steps, once none is rejected any more.
+  func notices() -> [RecoveryNotice] {
+    let written = steps.filter(\.isWritten)
+    var notices = steps.compactMap(lostVersions)
+    if written.contains(where: \.object.record.isEncrypted) {
+      notices.append(.encryptedObjects)
+    }
+    notices += undecryptable.map { .omission(.undecryptable($0.fullTitle)) }
+    notices += versionNotices()
+    notices += written.filter(\.type.isVolume).flatMap(notices(aboutVolume:))
+    notices += steps.compactMap(notice(aboutClaim:))
+    notices += steps.compactMap(pendingDeletion)
+    notices += Set(written.compactMap(reusedNamespace)).sorted().map { .reusedNamespace($0) }
+    notices += written.compactMap(ownerOfUnknownKind)
+    if written.contains(where: \.type.isEvent) {
+      notices.append(.eventsDoNotExpire)
+    }
+    return notices + goal.lostCRDs.sorted().map { .omission(.crdIsGone(resource: $0)) }
+  }
+
+  /// The objects that are gone too, and that the search could not decide about.
+  var undecryptable: [PastObject] {
+    let gone = goal.undecided.subtracting(steps.map(\.key)).subtracting(state.survivors)
+    return gone.sorted { isOrdered($0, before: $1) }.compactMap { key in
+      let record = StoredRecord(key: key, value: [], modRevision: .zero)
+      return goal.table.type(ofKey: key).map { PastObject(record, of: $0) }
+    }
+  }
+
+  private func lostVersions(of step: RecoveryStep) -> RecoveryNotice? {
+    guard step.versions != nil else { return nil }
+    switch state.versions[step.key] {
+    case .missing where step.action == .unchanged:
+      return step.lostVersions(because: "its parent exists already")
+    case .unrecoverable(let reason) where step.isWritten || goal.overwrites:
+      return step.lostVersions(because: reason)
+    default: return nil
+    }
+  }
+
+  /// Reports an object that a deletion in progress will reach.
+  private func pendingDeletion(of step: RecoveryStep) -> RecoveryNotice? {
+    // A cause among the steps has a line of its own.
+    guard step.reversal?.earlier != nil || step.reversal == nil,
+      let deletion = after.deletion(of: step.key), let parent = deletion.through?.key,
+      self.step(at: parent) == nil
+    else { return nil }
+    let origin = goal.pastTable.title(ofKey: deletion.origin)
+    return .omission(.pendingDeletion(step.object.fullTitle, origin: origin))
+  }
+
+  private func reusedNamespace(of step: RecoveryStep) -> ByteString? {
+    guard let own = step.object.namespaceUID,
+      let current = step.object.namespaceKey.flatMap({ records[$0]?.uid })
+    else { return nil }
+    return current == own ? nil : step.namespace
+  }
+
+  private func ownerOfUnknownKind(of step: RecoveryStep) -> RecoveryNotice? {
+    let owners = step.object.metadata?.owners ?? []
+    guard let owner = owners.first,
+      owners.allSatisfy({ Dependency(on: $0, in: step.namespace, goal.pastTable).key == nil })
+    else { return nil }
+    return .ownerOfUnknownKind(step.title, kind: owner.kind)
+  }
+
+  // MARK: Volumes
+
+  private func notices(aboutVolume step: RecoveryStep) -> [RecoveryNotice] {
+    var notices: [RecoveryNotice] = []
+    if let policy = step.formerReclaimPolicy {
+      let hasClaim = Volume(step.object.record)?.hasLastingClaim(among: records, after) == true
+      notices.append(.volumeIsRetained(step.title, formerPolicy: policy, hasClaim: hasClaim))
+    }
+
+    let mayBeErased =
+      Volume(step.live).map { !$0.isRetained && !$0.isBound } ?? (step.formerReclaimPolicy != nil)
+    if mayBeErased {
+      notices.append(.omission(.volumeMayBeErased(step.title)))
+    } else if step.isRevived {
+      notices.append(.volumeWithoutData(step.title))
+    }
+    return notices
+  }
+
+  /// Reports a claim that does not get its data back.
+  private func notice(aboutClaim step: RecoveryStep) -> RecoveryNotice? {
+    let remains = goal.undo == nil && (step.action == .keep || step.action == .unchanged)
+    guard step.isWritten || remains, let key = step.object.volumeKey else { return nil }
+    let title: ByteString = "\(goal.table.title(ofKey: key)) of \(step.title)"
+
+    // A claim may name a volume in advance.
+    let isPending = step.object.record.object?.string("status", "phase") == "Pending"
+    if isPending, !step.isWritten || Volume(records[key])?.claimKey == nil {
+      return records[key] == nil ? .claimStaysPending(volume: title) : nil
+    }
+    guard records[key] != nil else { return .omission(.volumeIsGone(title)) }
+    guard let volume = Volume(records[key]) else { return .omission(.volumeIsEncrypted(title)) }
+
+    // A volume that lacks another claim is reported below.
+    if let deletion = after.deletion(of: key), deletion.cause == .request || deletion.through != nil
+    {
+      return .omission(.volumeIsTerminating(title))
+    }
+    // A reservation by name binds a pending claim, but not one that has been bound before.
+    if isPending, volume.claimUID.isEmpty, volume.claimKey == step.key { return nil }
+    guard volume.claimUID == step.object.metadata?.uid else {
+      return .omission(.volumeHasOtherClaim(title))
+    }
+
+    if volume.isBound { return nil }
+    return volume.isRetained
+      ? .volumeIsUnbound(title, phase: volume.phase)
+      : .omission(.volumeWillBeErased(title, phase: volume.phase))
+  }
+}
+
+extension RecoveryStep {
+  func lostVersions(because reason: ByteString) -> RecoveryNotice {
+    .lostVersions(set: title, namespace: namespace ?? "", reason: reason)
+  }
+}

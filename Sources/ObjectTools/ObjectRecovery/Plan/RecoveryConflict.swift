@@ -1,0 +1,136 @@
+package import KeelsonPrimitives
+
+/// Why an object is left as it is.
+package enum RecoveryConflict: Hashable, Sendable {
+  // The live object.
+  case hasChanged
+  case isTerminating
+  /// Its controller has deletions in flight, which would hit the recovered contents.
+  case isEmptying
+  case nameIsTaken
+  /// A write outside the selection has followed the selected ones.
+  case changedAgain(by: ChangeAuthor?, isDeletion: Bool)
+  case holdsData
+
+  // The value.
+  case undecodableVolume
+  case undecodable
+  case unknownFields(Revision)
+  case unknownKey(ByteString)
+  case refusedByStore(ByteString)
+
+  // Its containers.
+  case namespaceIsGone(ByteString)
+  case namespaceIsTerminating
+  case belongsToOtherNamespace
+  case grantsInOtherNamespace
+  case namespaceIsEncrypted
+  case crdIsGone
+  case crdIsTerminating
+  case crdHasOtherShape
+  case crdLacksVersion(ByteString)
+
+  // A CRD.
+  case liveCRDHasOtherShape
+  case lacksStoredVersion(ByteString)
+  case crdNameIsTaken(ByteString, by: ByteString)
+
+  // What controllers would do.
+  case ownerIsGone(ByteString)
+  case accountIsGone(ByteString)
+  case followsPendingDeletion(of: ByteString)
+  case takesAlong([ByteString], includesData: Bool)
+  case allocationIsTaken(ByteString)
+
+  // What others have done during the writes.
+  case justCreated
+  case justReplaced
+  case contended(attempts: Int)
+  case deletedAfterwards
+  case changedAfterwards
+
+  /// - Parameter isUndo: whether the command selects writes, and cannot name further objects.
+  package func message(isUndo: Bool) -> ByteString {
+    func remedy(_ ofRecover: ByteString) -> ByteString {
+      isUndo ? "widen the period or the selection to include its deletion" : ofRecover
+    }
+    let byName: ByteString = isUndo ? "recover it by its name" : "name it to recover it"
+
+    switch self {
+    case .hasChanged: return "it exists and has changed; --overwrite replaces it"
+    case .isTerminating: return "it is being deleted; --overwrite replaces it"
+    case .isEmptying: return "it is still being deleted; wait until it is gone"
+    case .nameIsTaken: return "another object has its name; --overwrite replaces it"
+    case .changedAgain(let author, let isDeletion):
+      let writer = author.map { ByteString($0.description) } ?? "a write outside the selection"
+      return
+        "\(writer) has \(isDeletion ? "deleted" : "changed") it since; --overwrite undoes that too"
+    case .holdsData: return "the live object may hold data; --delete-volumes deletes it"
+
+    case .undecodableVolume:
+      return
+        "it cannot be decoded, and its reclaim policy could erase its data; give --encryption-provider-config"
+    case .undecodable:
+      return "it cannot be decoded, so its finalizers are unknown; delete it through the API server"
+    case .unknownFields(let revision):
+      return "it has fields that this release does not know, and would lose them; recover it with "
+        + "--revision \(revision) --overwrite, which writes it as it was"
+    case .unknownKey(let key):
+      return
+        "it cannot be decrypted (\(key)); give an --encryption-provider-config that has its key"
+    case .refusedByStore(let reason), .allocationIsTaken(let reason): return reason
+
+    case .namespaceIsGone(let name):
+      return "its namespace is gone; " + remedy("recover namespace/\(name)")
+    case .namespaceIsTerminating: return "its namespace is being deleted"
+    case .belongsToOtherNamespace: return "it belonged to another namespace of that name; \(byName)"
+    case .grantsInOtherNamespace:
+      return "it would grant rights in another namespace of that name; \(byName)"
+    case .namespaceIsEncrypted:
+      return
+        "its encrypted namespace may be another one of that name; give --encryption-provider-config"
+    case .crdIsGone: return "its CRD cannot be recovered"
+    case .crdIsTerminating: return "its CRD is being deleted"
+    case .crdHasOtherShape: return "its CRD now has another kind or scope"
+    case .crdLacksVersion(let version):
+      return
+        "its CRD has dropped the version \(version); add that version with its conversion first"
+
+    case .liveCRDHasOtherShape:
+      return "the live CRD has another kind or scope, which its objects need"
+    case .lacksStoredVersion(let version):
+      return "its status lacks the version \(version), in which objects are stored"
+    case .crdNameIsTaken(let name, let holder): return "crd/\(holder) has its name \"\(name)\""
+
+    case .ownerIsGone(let owner): return "its owner \(owner) is gone, so it would be collected"
+    case .accountIsGone(let account):
+      return "its ServiceAccount is gone, so it would be deleted; "
+        + remedy("recover \(account) too")
+    case .followsPendingDeletion(let parent):
+      return "it would be deleted with \(parent), whose deletion is pending"
+    case .takesAlong(let objects, let includesData):
+      let flag: ByteString = includesData ? "--delete-volumes" : "--force"
+      return "Kubernetes would also delete \(objects.listed); \(flag) allows that"
+
+    case .justCreated:
+      return "another object with its name was just created; --overwrite replaces it"
+    case .justReplaced: return "it was just deleted or replaced; try again"
+    case .contended(let attempts): return "others changed it \(attempts) times meanwhile; try again"
+    case .deletedAfterwards:
+      return
+        "it was written, and a controller has deleted it again; restart kube-controller-manager or its operator, and repeat the command"
+    case .changedAfterwards:
+      return "it was undone, and another client has changed it again; stop that client first"
+    }
+  }
+}
+
+extension [ByteString] {
+  private static let listedMax = 10
+
+  /// The first elements, and the number of the others.
+  var listed: ByteString {
+    let rest: ByteString = count > Self.listedMax ? " and \(count - Self.listedMax) more" : ""
+    return prefix(Self.listedMax).joined(separator: ", ") + rest
+  }
+}

@@ -1,0 +1,57 @@
+package import KeelsonAPIMachinery
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
+
+/// The earlier state that some objects should return to, and what that may cost (ADR 39).
+///
+/// `RecoverySearch` finds it for `recover`, and `WriteLog` for `undo`.
+package struct RecoveryGoal: Sendable {
+  struct Target: Sendable {
+    /// The earlier state. If an undo deletes the object, it is the last state instead.
+    var object: PastObject
+    /// For an undo: the writes since that state.
+    var reversal: Reversal?
+    var deletedBy: ChangeAuthor?
+    /// If the object is the parent of an apply set: the versions that it had.
+    var versions: PastVersions?
+  }
+
+  /// What an undo may do besides reversing the selected writes.
+  package struct UndoPermissions: Sendable {
+    package var deletesVolumes = false
+    /// Whether it may delete an object that takes others along.
+    package var deletesDependents = false
+
+    package init() {}
+  }
+
+  var targets: [Target] = []
+  /// The kinds that are served, and those of the CRDs among the targets.
+  var table: ResourceTable
+  /// The same, with the kinds whose CRDs have been deleted since the objects existed.
+  var pastTable: ResourceTable
+  /// Whether live objects are replaced even if others have changed them.
+  package var overwrites = false
+  /// Nil unless it is the goal of an undo.
+  package var undo: UndoPermissions?
+  /// What the search has left out, or wants the user to know.
+  package internal(set) var notices: [RecoveryNotice] = []
+  /// The keys of encrypted objects that may belong among the targets.
+  var undecided: Set<Bytes> = []
+  /// The CRDs that no longer exist, and without which some custom resources cannot be recovered.
+  var lostCRDs: Set<ByteString> = []
+  /// Whether some objects are not from the moment before their deletion.
+  var hasEarlierStates = false
+  /// The UIDs of the objects that had dependents which are left to controllers.
+  var formerOwners: Set<ByteString> = []
+  /// The objects that controllers have created in the period of an undo, and no person has changed.
+  var controllerMade: Set<Bytes> = []
+
+  /// Adds the kinds that have been defined since the search.
+  package mutating func addKinds(of current: ResourceTable) {
+    for type in current.types where type.isCustom && table.type(ofKey: type.prefix()) == nil {
+      _ = table.define(type)
+      _ = pastTable.define(type)
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package import KeelsonPrimitives
+
+/// What a user must know about a plan, apart from its conflicts. The values name objects.
+package enum RecoveryNotice: Hashable, Sendable {
+  /// What is lost or left out, so that the command fails.
+  package enum Omission: Hashable, Sendable {
+    case undecryptable(ByteString)
+    case crdIsGone(resource: ByteString)
+    case pendingDeletion(ByteString, origin: ByteString)
+    case collectedBeforeOverwrite(ByteString)
+    case deletionBeganEarlier(ByteString)
+    case unmatchable([ByteString])
+
+    case volumeMayBeErased(ByteString)
+    case volumeIsGone(ByteString)
+    case volumeIsEncrypted(ByteString)
+    case volumeIsTerminating(ByteString)
+    case volumeHasOtherClaim(ByteString)
+    case volumeWillBeErased(ByteString, phase: ByteString)
+  }
+
+  case omission(Omission)
+
+  case encryptedObjects
+  case lostVersions(set: ByteString, namespace: ByteString, reason: ByteString)
+  case unstoredVersion(resource: ByteString, version: ByteString)
+  case reusedNamespace(ByteString)
+  case ownerOfUnknownKind(ByteString, kind: ByteString)
+  case eventsDoNotExpire
+
+  case volumeIsRetained(ByteString, formerPolicy: ByteString, hasClaim: Bool)
+  case volumeWithoutData(ByteString)
+  case claimStaysPending(volume: ByteString)
+  case volumeIsUnbound(ByteString, phase: ByteString)
+
+  case alsoDeletes([ByteString])
+  case awaitsFinalizers(ByteString)
+  case applySetKeepsVersions(ByteString)
+  case unselectedObjects([ByteString])
+  case writesWithoutAuthor(count: Int)
+
+  package var isOmission: Bool { if case .omission = self { true } else { false } }
+
+  package var message: ByteString {
+    switch self {
+    case .omission(let omission): omission.message
+
+    case .encryptedObjects:
+      "without --encryption-provider-config, the owners and the deletionTimestamp of encrypted objects are not checked"
+        + ", and apply sets among them return without their versions"
+    case .lostVersions(let set, let namespace, let reason):
+      """
+      the versions of the apply set \(set) in \(namespace) are not recovered: \
+      \(reason). Without them it has no rollback, and --prune does not delete its present members. \
+      To try again, recover \(set) with --overwrite before the next apply
+      """
+    case .unstoredVersion(let resource, let version):
+      "write the recovered \(resource) again before their CRD drops the version \(version)"
+    case .reusedNamespace(let name):
+      "objects return into another namespace with the name \(name); check who can read them there"
+    case .ownerOfUnknownKind(let object, let kind):
+      "\(object) has an owner of the unknown kind \(kind), and may be collected when that kind is installed"
+    case .eventsDoNotExpire: "a kube-apiserver does not let recovered Events expire"
+
+    case .volumeIsRetained(let volume, let policy, hasClaim: true):
+      "\(volume) gets the reclaim policy Retain; set \(policy) again once a pod uses it"
+    case .volumeIsRetained(let volume, _, hasClaim: false):
+      "\(volume) gets the reclaim policy Retain; keep that, because it has no lasting claim"
+    case .volumeWithoutData(let volume):
+      "only the object of \(volume) is recovered; check that its data still exists"
+    case .claimStaysPending(let volume): "\(volume) does not exist, so the claim stays Pending"
+    case .volumeIsUnbound(let volume, let phase):
+      "\(volume) is \(phase); check that it is bound again"
+
+    case .alsoDeletes(let objects): "Kubernetes will also delete \(objects.listed)"
+    case .awaitsFinalizers(let object): "\(object) is terminating until its controllers are done"
+    case .applySetKeepsVersions(let set):
+      "the apply set \(set) keeps its last version, and prunes only what that lists. To undo an "
+        + "apply together with its version, use rollback"
+    case .unselectedObjects(let objects):
+      "the selection leaves out other changes of this period: \(objects.listed)"
+    case .writesWithoutAuthor(let count):
+      "--author cannot select the changes of \(count) \(count == 1 ? "object" : "objects"), because "
+        + "their user is not recorded. Behind a kube-apiserver and in a mirror, no user is"
+    }
+  }
+}
+
+extension RecoveryNotice.Omission {
+  fileprivate var message: ByteString {
+    switch self {
+    case .undecryptable(let object):
+      "\(object) is gone too and may belong here, but cannot be decrypted; give an "
+        + "--encryption-provider-config that has its key"
+    case .crdIsGone(let resource):
+      "the \(resource) are left out, because their CRD is gone; name crd/\(resource) too"
+    case .pendingDeletion(let object, let origin):
+      "\(object) will be deleted with \(origin), whose deletion is pending; recover that too, with --overwrite"
+    case .collectedBeforeOverwrite(let object):
+      "\(object) was deleted with its replaced owner before it could be overwritten; check its dependents and its data"
+    case .deletionBeganEarlier(let object):
+      "the deletion of \(object) began before the period; choose an earlier start"
+    case .unmatchable(let objects):
+      "the selection may include \(objects.listed), which cannot be decrypted; give an "
+        + "--encryption-provider-config that has the key"
+
+    case .volumeMayBeErased(let volume): "the reclaim policy of \(volume) may have erased its data"
+    case .volumeIsGone(let volume): "\(volume) has been deleted, and probably its data too"
+    case .volumeIsEncrypted(let volume):
+      "\(volume) cannot be checked without --encryption-provider-config"
+    case .volumeIsTerminating(let volume):
+      "\(volume) is being deleted; recover that too, with --overwrite"
+    case .volumeHasOtherClaim(let volume): "\(volume) is not bound to this claim"
+    case .volumeWillBeErased(let volume, let phase):
+      "\(volume) is \(phase), and its reclaim policy deletes its data"
+    }
+  }
+}

@@ -1,0 +1,184 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonDependencies
+internal import KeelsonDocuments
+internal import KeelsonObjectPrinting
+package import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
+package import KeelsonStoredObjects
+
+/// What a plan does to one key.
+package struct RecoveryStep: Sendable {
+  package enum Action: Hashable, Sendable {
+    case create
+    case overwrite
+    case delete
+    /// The live object equals the past one.
+    case unchanged
+    /// The object still exists and has changed, and is left as it is.
+    case keep
+    case conflict(RecoveryConflict)
+  }
+
+  /// What is written, or the object that is deleted.
+  var object: PastObject
+  var live: StoredRecord?
+  var reversal: Reversal?
+  package internal(set) var action = Action.create
+  package let deletedBy: ChangeAuthor?
+  /// The versions that follow the object, if it is the parent of an apply set.
+  var versions: PastVersions?
+  /// The reclaim policy that a volume had, if it is written with `Retain` instead.
+  private(set) var formerReclaimPolicy: ByteString?
+  /// Whether the live object depends on a replaced one, and may be deleted before it is overwritten.
+  var mayBeCollected = false
+  /// Whether its transaction has been committed.
+  package internal(set) var isCommitted = false
+
+  var key: Bytes { object.key }
+  var type: ResourceType { object.type }
+  package var title: ByteString { object.title }
+  package var namespace: ByteString? { object.namespace }
+  package var reference: ObjectReference {
+    ObjectReference(type, namespace: namespace, name: object.name)
+  }
+  /// The revision at which the past object was written.
+  package var revision: Revision { object.record.modRevision }
+
+  var isWritten: Bool { action == .create || action == .overwrite }
+  package var changesStore: Bool { isWritten || action == .delete }
+  /// Whether it brings back an object that has been deleted.
+  var isRevived: Bool {
+    action == .create || action == .overwrite && live?.uid != object.metadata?.uid
+  }
+  /// Whether it overwrites another object of its name, which controllers take for a deletion.
+  var isReplacement: Bool { action == .overwrite && isRevived }
+  /// Whether deleting the live object loses dependents or contents that its overwrite would keep.
+  var mustStayLive: Bool { action == .overwrite && (!isReplacement || object.isContainer) }
+  /// Whether the live object ends, or may end because it cannot be decoded.
+  var endsLiveObject: Bool {
+    action == .delete || isReplacement || action == .overwrite && live?.uid == nil
+  }
+
+  /// The changes to the live object as a unified diff, with Secret data masked.
+  package var difference: ByteString {
+    func yaml(_ record: StoredRecord?) -> ByteString {
+      guard let stored = record.map({ StoredValue($0.value) }) else { return "" }
+      guard let object = stored.object else { return "(\(stored.name))\n" }
+      // An undo keeps the status, and raises the generation as any other update does.
+      return ObjectDifference.shown(reversal == nil ? object : PastWrite.content(of: object)).yaml
+    }
+    let isRemoved = reversal.map { $0.earlier == nil } ?? false
+    return LineDiff.unified(
+      yaml(live), yaml(isRemoved ? nil : object.record), oldName: "LIVE/\(title)",
+      newName: "RECOVERED/\(title)")
+  }
+}
+
+// MARK: Deciding alone
+
+extension RecoveryStep {
+  /// Decides as far as the object itself tells. `Outcome` may reject the step later.
+  /// - Parameter pending: the deletions that are under way in the store.
+  init(_ target: RecoveryGoal.Target, _ goal: RecoveryGoal, _ state: LiveState, _ pending: Forecast)
+  {
+    object = target.object
+    reversal = target.reversal
+    deletedBy = target.deletedBy
+    live = state.records[target.object.key]
+
+    let reversed = reverse(overwrites: goal.overwrites)
+    let isHarmless = reversed == .delete || retainVolume(among: state.records, pending)
+    action = reversed ?? restoration(overwrites: goal.overwrites)
+    if action == .overwrite, live?.value == object.record.value {
+      action = .unchanged
+    }
+
+    if isWritten || action == .unchanged {
+      versions = target.versions
+    }
+    // Versions are only written with their parent, whose write is authorized and audited.
+    if action == .unchanged, goal.overwrites, state.versions[key] == .missing {
+      action = .overwrite
+    }
+    if let conflict = obstacle(goal, state, isHarmless: isHarmless) {
+      action = .conflict(conflict)
+    }
+  }
+
+  /// Returns what `recover` does.
+  private func restoration(overwrites: Bool) -> Action {
+    guard let live else { return .create }
+    if live.value == object.record.value { return .unchanged }
+    if live.isTerminating, object.isContainer { return .conflict(.isEmptying) }
+    if overwrites { return .overwrite }
+    if live.isTerminating { return .conflict(.isTerminating) }
+    if live.uid != object.metadata?.uid { return .conflict(.nameIsTaken) }
+    return object.isNamed ? .conflict(.hasChanged) : .keep
+  }
+
+  /// Brings an undo up to date with the live object, and returns what it does. Nil for `recover`.
+  mutating func reverse(overwrites: Bool) -> Action? {
+    reversal?.catchUp(with: live)
+    guard let reversal else { return nil }
+
+    let action: Action
+    switch reversal.result {
+    case .reached: return .unchanged
+    case .unwritable(let conflict): return .conflict(conflict)
+    case .deletion: action = .delete
+    case .write(let value):
+      object.record.value = value
+      if live?.isTerminating == true, object.isContainer { return .conflict(.isEmptying) }
+      action = live == nil ? .create : .overwrite
+    }
+    guard let interference = reversal.interference, !overwrites else { return action }
+    return .conflict(interference)
+  }
+
+  private func obstacle(_ goal: RecoveryGoal, _ state: LiveState, isHarmless: Bool)
+    -> RecoveryConflict?
+  {
+    if goal.undo?.deletesVolumes == false, endsLiveObject, type.isClaimOrVolume {
+      return .holdsData
+    }
+    guard isWritten else { return nil }
+    return isHarmless ? state.unwritable[key] : .undecodableVolume
+  }
+
+  /// Gives a volume the policy `Retain`, because controllers erase one whose claim is absent even for
+  /// a moment. Returns false if that is impossible.
+  private mutating func retainVolume(among records: [Bytes: StoredRecord], _ pending: Forecast)
+    -> Bool
+  {
+    guard type.isVolume, live?.value != object.record.value else { return true }
+    guard let volume = Volume(object.record) else { return false }
+    if volume.isRetained { return true }
+    if let current = Volume(live), current.isBound, current.policy == volume.policy,
+      current.claimUID == volume.claimUID, volume.hasLastingClaim(among: records, pending)
+    {
+      return true
+    }
+
+    formerReclaimPolicy = volume.policy
+    return applyRetention()
+  }
+
+  /// Sets the policy that `retainVolume` has chosen. Returns false if that is impossible.
+  mutating func applyRetention() -> Bool {
+    guard formerReclaimPolicy != nil else { return true }
+    guard let retained = object.record.object?.with(path: Volume.policyPath[...], "Retain"),
+      let encoded = try? ObjectCodec.encodeForStorage(retained, type)
+    else { return false }
+    object.record.value = encoded.bytes
+    return true
+  }
+
+  /// Claims a Service's ClusterIPs and NodePorts, and returns the records for that.
+  func reclaim(from allocator: inout ServiceAllocator, at stamp: RequestStamp) throws(APIError)
+    -> [RelatedRecord]
+  {
+    guard type.isA(.services), let service = object.record.object else { return [] }
+    return try allocator.reclaim(service, replacing: live?.object, at: stamp)
+  }
+}

@@ -1,0 +1,71 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonDependencies
+internal import KeelsonDocuments
+package import KeelsonPrimitives
+internal import KeelsonSerialization
+internal import KeelsonStoredObjects
+
+/// The deletions around those that `recover` reverses: the run of people's deletions in the same
+/// namespaces that no other change of theirs interrupts.
+package struct WiderAccident: Sendable {
+  /// The revision before the run, and its last one.
+  package let start: Revision
+  package let end: Revision
+  /// Nil unless the run stays in one namespace.
+  package let namespace: ByteString?
+  /// The titles of the run's objects that are still gone, by key.
+  var lost: [Bytes: ByteString]
+
+  private static let revisionsMax = Int64(RecoveryLimits.surroundingRevisions)
+
+  package var lostObjects: ByteString { lost.values.sorted().listed }
+
+  /// - Parameter deleted: objects, each with the revision before its deletion, in that order.
+  /// - Parameter compacted: the revision up to which the history is compacted.
+  init?(
+    around deleted: [(object: PastObject, revision: Revision)], in history: some RecordHistory,
+    compacted: Revision, _ table: ResourceTable
+  ) async throws {
+    guard let first = deleted.first, let last = deleted.last else { return nil }
+    let homes = Set(
+      deleted.map {
+        WriteSelection.home(of: $0.object.record.objectOrStandIn($0.object.type), $0.object.type)
+      })
+    let log = try await WriteLog(
+      after: max(compacted, Revision(max(1, first.revision.rawValue - Self.revisionsMax))),
+      through: Revision(last.revision.rawValue + Self.revisionsMax),
+      in: Set(homes.compactMap(\.self)),
+      of: history)
+    self.init(around: last.revision, at: homes, log.attributed(log.kinds(besides: table)))
+  }
+
+  /// - Parameter homes: the namespaces, and nil for the objects that belong to none.
+  init?(around revision: Revision, at homes: Set<ByteString?>, _ writes: [AttributedWrite]) {
+    let requests = writes.filter { write in
+      write.request != nil
+        && write.change.states.contains {
+          homes.contains(WriteSelection.home(of: $0, write.change.type))
+        }
+    }
+    func isDeletion(_ write: AttributedWrite) -> Bool {
+      write.change.kind == .deletion || write.entry.state.map(HelmRelease.isUninstalling) == true
+    }
+
+    let before = requests.prefix { $0.entry.record.modRevision <= revision }
+    let run =
+      before.reversed().prefix(while: isDeletion).reversed()
+      + requests.dropFirst(before.count).prefix(while: isDeletion)
+    guard let first = run.first, let last = run.last else { return nil }
+    start = Revision(first.entry.record.modRevision.rawValue - 1)
+    end = last.entry.record.modRevision
+    namespace = homes.count == 1 ? homes.first ?? nil : nil
+
+    // What Kubernetes has deleted with an object is named by that object.
+    let lastKinds = Dictionary(writes.map { ($0.key, $0.change.kind) }) { $1 }
+    let gone = run.filter {
+      !$0.isConsequence && [.deletion, .finalization].contains(lastKinds[$0.key])
+    }
+    lost = Dictionary(gone.map { ($0.key, PastObject($0.entry.record, of: $0.change.type).title) })
+    { $1 }
+  }
+}

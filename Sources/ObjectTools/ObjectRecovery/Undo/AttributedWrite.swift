@@ -1,0 +1,125 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonDependencies
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
+
+/// A write of a log, and who is behind it.
+struct AttributedWrite {
+  /// The request of a person, or of a tool of theirs.
+  struct Request {
+    var key: Bytes
+    var revision: Revision
+    var author: ChangeAuthor?
+    /// The index of its own write among all.
+    var index: Int
+  }
+
+  enum Cause {
+    case person(Request)
+    case controller
+    /// It follows from the deletion of an object, which began before the log.
+    case earlierDeletion(of: Bytes)
+  }
+
+  let entry: WriteLog.Entry
+  let old: StoredRecord?
+  let change: PastWrite
+  /// A deletion that follows from another one has the cause of that one.
+  let cause: Cause
+
+  var key: Bytes { entry.record.key }
+  var request: Request? { if case .person(let request) = cause { request } else { nil } }
+  /// Whether a person has deleted another object, and Kubernetes has therefore deleted this one.
+  var isConsequence: Bool { request.map { $0.key != key } ?? false }
+}
+
+extension WriteLog {
+  /// Replays the log beside a forecast, which tells the deletions that follow from others.
+  func attributed(_ table: ResourceTable) -> [AttributedWrite] {
+    var replay = Replay(initial: initial.filter { !isDerived($0.key) }, table)
+    var rest = entries.filter { !isDerived($0.record.key) }[...]
+    while let first = rest.first {
+      let transaction = rest.prefix {
+        first.isInferred || !$0.isInferred && $0.record.modRevision == first.record.modRevision
+      }
+      rest = rest.dropFirst(transaction.count)
+      replay.take(transaction)
+    }
+    return replay.writes
+  }
+}
+
+private struct Replay {
+  private(set) var writes: [AttributedWrite] = []
+  private let table: ResourceTable
+  private var states: [Bytes: StoredRecord]
+  /// The decoded states, so that no version is decoded twice.
+  private var objects: [Bytes: Value] = [:]
+  private var forecast: Forecast
+  /// The cause of the last deletion at each key.
+  private var causes: [Bytes: AttributedWrite.Cause] = [:]
+
+  init(initial: [Bytes: StoredRecord], _ table: ResourceTable) {
+    self.table = table
+    states = initial
+    var graph = DependencyGraph(table)
+    for record in initial.values {
+      graph.insert(record)
+    }
+    forecast = graph.forecast()
+  }
+
+  mutating func take(_ transaction: ArraySlice<WriteLog.Entry>) {
+    var ordered = Array(transaction)
+    // A transaction has no order, so what an object depends on is taken to go first.
+    if ordered.count > 1 {
+      let depths = ordered.map {
+        forecast.graph.ancestors(of: [$0.record.key]) { _, _ in true }.count
+      }
+      ordered = zip(ordered, depths).sorted { $0.1 < $1.1 }.map(\.0)
+    }
+    for entry in ordered {
+      take(entry)
+    }
+  }
+
+  private mutating func take(_ entry: WriteLog.Entry) {
+    let key = entry.record.key
+    guard let type = table.type(ofKey: key), type.identity(ofKey: key) != nil else { return }
+    let old = states[key]
+    let change = PastWrite(
+      type, from: objects[key] ?? old?.objectOrStandIn(type),
+      to: entry.state?.objectOrStandIn(type),
+      by: entry.author)
+    states[key] = entry.state
+    objects[key] = change.new
+
+    let request = AttributedWrite.Request(
+      key: key, revision: entry.record.modRevision, author: entry.author, index: writes.count)
+    var cause: AttributedWrite.Cause =
+      change.isControllerWork || change.changesOnlyStatus ? .controller : .person(request)
+
+    switch change.kind {
+    case .deletion:
+      if let deletion = forecast.deletion(of: key), deletion.through != nil {
+        cause = causes[deletion.origin] ?? .earlierDeletion(of: deletion.origin)
+      } else {
+        forecast.apply([.delete(key)])
+      }
+      causes[key] = cause
+
+    case .creation, .modification:
+      // Another object in its place ends the old one.
+      if change.kind == .creation, old?.isTerminating == false {
+        causes[key] = cause
+      }
+      forecast.apply([.write(entry.record)])
+
+    case .finalization:
+      // It is a part of the deletion, even if a person removes the finalizer.
+      cause = .controller
+    }
+    writes.append(AttributedWrite(entry: entry, old: old, change: change, cause: cause))
+  }
+}

@@ -1,0 +1,208 @@
+package import KeelsonAPIMachinery
+internal import KeelsonDependencies
+internal import KeelsonDocuments
+package import KeelsonPrimitives
+internal import KeelsonSerialization
+package import KeelsonStoredObjects
+
+/// Finds the goal of an undo: each object returns to its state before the first selected write.
+package struct UndoSearch {
+  package private(set) var goal: RecoveryGoal
+  /// Whether the selection names any write, even if nothing is left to undo.
+  package private(set) var hasSelection = false
+  private let selection: WriteSelection
+  private let log: WriteLog
+  private let writes: [AttributedWrite]
+  /// The revision that each target returns to; nil for the end of the history.
+  private var revisions: [Bytes: Revision?] = [:]
+
+  /// It does no I/O.
+  /// - Parameter served: the kinds of the live store.
+  package init(_ selection: WriteSelection, in log: WriteLog, served: ResourceTable) {
+    let pastTable = log.kinds(besides: served)
+    self.selection = selection
+    self.log = log
+    writes = log.attributed(pastTable)
+    goal = RecoveryGoal(table: served, pastTable: pastTable)
+    goal.undo = RecoveryGoal.UndoPermissions()
+    goal.formerOwners = log.formerOwners
+
+    let trails = Dictionary(grouping: writes, by: \.key)
+    var dependents: Set<Bytes> = []
+    for (key, trail) in trails.sorted(by: { isOrdered($0.key, before: $1.key) }) {
+      noteControllerObject(trail)
+      guard let first = trail.firstIndex(where: isSelected), !isLeftToControllers(trail) else {
+        continue
+      }
+      hasSelection = true
+      addTarget(undoing: trail[first...], trails)
+      if trail[first].isConsequence {
+        dependents.insert(key)
+      }
+    }
+
+    dropTargets(among: dependents)
+    for crd in goal.targets where crd.object.type.isA(.customResourceDefinitions) {
+      if served.types.contains(where: { $0.qualifiedName == crd.object.name }) { continue }
+      goal.table.define(pastCRD: crd.object.record)
+    }
+    goal.notices += notices()
+  }
+
+  /// Reads the versions of the apply sets that return.
+  /// - Parameter root: the key prefix under which the objects are stored.
+  package mutating func addVersions(from source: some RecordHistory, root: Bytes) async {
+    let wanted = goal.targets.filter { $0.reversal?.earlier != nil }.compactMap {
+      PastVersions(of: $0.object, at: revisions[$0.object.key] ?? nil, root: root)
+    }
+    let dated = wanted.filter { revisions[$0.parent.key] ?? nil != nil }
+    let undated = wanted.filter { revisions[$0.parent.key] ?? nil == nil }
+    let sets =
+      await PastVersions.read(dated, from: source) + PastVersions.read(undated, from: source)
+
+    let byParent = Dictionary(sets.map { ($0.parent.key, $0) }) { $1 }
+    for index in goal.targets.indices {
+      goal.targets[index].versions = byParent[goal.targets[index].object.key]
+    }
+  }
+
+  // MARK: Targets
+
+  /// A consequence is selected with the request that it follows from, and also for its own sake.
+  private func isSelected(_ write: AttributedWrite) -> Bool {
+    guard let request = write.request, selection.includes(request.revision),
+      selection.includes(request.author)
+    else { return false }
+    return selection.includesObject(of: write.change)
+      || selection.includesObject(of: writes[request.index].change)
+  }
+
+  private mutating func addTarget(
+    undoing trail: ArraySlice<AttributedWrite>, _ trails: [Bytes: [AttributedWrite]]
+  ) {
+    guard let first = trail.first else { return }
+    let type = first.change.type
+    var reversal = Reversal(type, from: first.old)
+    for write in trail {
+      if isSelected(write) {
+        reversal.followSelected(write.change, to: write.entry.state)
+      } else {
+        reversal.follow(
+          write.change, to: write.entry.state, by: write.request?.author ?? write.entry.author)
+      }
+    }
+
+    // An object that came and went is a target too, so that it is known to stay away.
+    guard let record = reversal.earlier ?? trail.reversed().lazy.compactMap(\.entry.state).first
+    else { return }
+    var object = PastObject(record, of: type)
+    if reversal.earlier != nil, reversal.current?.uid == record.uid, PastVersions.isParent(record) {
+      // The parent describes the set's last version, and that stays.
+      return goal.notices.append(.applySetKeepsVersions(object.fullTitle))
+    }
+
+    let revision = first.entry.record.modRevision
+    if let namespace = object.namespaceKey.flatMap({ trails[$0] }), !first.entry.isInferred {
+      let before = namespace.filter { $0.entry.record.modRevision < revision }
+      let versions = [namespace[0].old] + before.map(\.entry.state)
+      object.namespaceUID = versions.compactMap(\.self).last?.uid
+    }
+    revisions[object.key] = .some(first.entry.isInferred ? nil : Revision(revision.rawValue - 1))
+    let deletion = trail.last { $0.change.kind == .deletion }
+    goal.targets.append(
+      .init(
+        object: object, reversal: reversal,
+        deletedBy: reversal.earlier == nil ? nil : deletion?.request?.author))
+  }
+
+  /// Whether controllers create an object again if it is needed, so that it is never written.
+  private func isLeftToControllers(_ trail: [AttributedWrite]) -> Bool {
+    guard let change = trail.last?.change, let object = change.states.last else { return true }
+    // A new ServiceAccount would have another UID, and its tokens would be invalid.
+    if change.type.isA(.serviceAccounts) { return false }
+    if RuntimeState.isAutomatic(object, change.type) { return true }
+    // These only show what the backup jobs have done.
+    let records: [ByteString] = ["backups.keelson.dev", "restoredrills.keelson.dev"]
+    if records.contains(change.type.qualifiedName) { return true }
+
+    // A Job would run again. A claim that a pod owns is its scratch space.
+    let owners = object.list("metadata", "ownerReferences")
+    return !owners.isEmpty
+      && (change.type.qualifiedName == "jobs.batch" || owners.allSatisfy { $0["kind"] == "Pod" })
+  }
+
+  private mutating func noteControllerObject(_ trail: [AttributedWrite]) {
+    for object in trail.flatMap(\.change.states) {
+      goal.formerOwners.formUnion(
+        object.list("metadata", "ownerReferences").map { $0.string("uid") })
+    }
+    guard let creation = trail.lastIndex(where: { $0.change.kind == .creation }),
+      trail[creation...].allSatisfy({ $0.request == nil })
+    else { return }
+    goal.controllerMade.insert(trail[creation].key)
+  }
+
+  /// Drops the dependents of the objects that were created and deleted in the period.
+  private mutating func dropTargets(among dependents: Set<Bytes>) {
+    var graph = DependencyGraph(goal.pastTable)
+    for target in goal.targets where dependents.contains(target.object.key) {
+      graph.insert(target.object.record)
+    }
+    let absent = goal.targets.filter { $0.reversal?.earlier == nil && $0.reversal?.current == nil }
+    let forecast = graph.forecast(after: absent.map { .delete($0.object.key) })
+    goal.targets.removeAll {
+      $0.reversal?.current == nil && forecast.deletion(of: $0.object.key) != nil
+    }
+  }
+
+  // MARK: What is left out
+
+  private func notices() -> [RecoveryNotice] {
+    let requests = writes.filter { write in
+      write.request.map { selection.includes($0.revision) } == true && !write.isConsequence
+        && !isSelected(write) && !isLeftToControllers([write])
+    }
+    let anonymous = requests.filter {
+      $0.entry.author?.isEtcdClient != false && !selection.includes($0.entry.author)
+        && selection.includesObject(of: $0.change)
+    }
+    let own = requests.filter { selection.includes($0.entry.author) }
+    let unmatchable = own.filter {
+      selection.readsObjects && selection.includesPlace(of: $0.change)
+        && ($0.entry.state ?? $0.old)?.isEncrypted == true
+    }
+    // The same accident may reach beyond a namespace, a release or a kind.
+    let nearby = own.filter {
+      selection.author != nil || selection.namespace == nil || !$0.change.type.isNamespaced
+        || selection.includesPlace(of: $0.change)
+    }
+
+    var notices = earlierDeletions().map { RecoveryNotice.omission(.deletionBeganEarlier($0)) }
+    if !unmatchable.isEmpty {
+      notices.append(.omission(.unmatchable(titles(of: unmatchable))))
+    }
+    if !anonymous.isEmpty {
+      notices.append(.writesWithoutAuthor(count: Set(anonymous.map(\.key)).count))
+    }
+    if !nearby.isEmpty {
+      notices.append(.unselectedObjects(titles(of: nearby)))
+    }
+    return notices
+  }
+
+  /// Returns the containers whose deletion the period holds only a part of.
+  private func earlierDeletions() -> [ByteString] {
+    let origins = writes.compactMap { write -> Bytes? in
+      guard case .earlierDeletion(let origin) = write.cause, write.change.kind == .deletion,
+        selection.author == nil, selection.includes(write.entry.record.modRevision),
+        selection.includesObject(of: write.change), !isLeftToControllers([write])
+      else { return nil }
+      return origin
+    }
+    return Set(origins.map(goal.pastTable.title)).sorted()
+  }
+
+  private func titles(of writes: [AttributedWrite]) -> [ByteString] {
+    Set(writes.map { PastObject($0.entry.record, of: $0.change.type).fullTitle }).sorted()
+  }
+}

@@ -1,0 +1,63 @@
+package import KeelsonAPIMachinery
+internal import KeelsonDependencies
+internal import KeelsonDocuments
+package import KeelsonPrimitives
+package import KeelsonStoredObjects
+
+/// Names the writes of a period that an undo reverses. A write must meet all conditions.
+package struct WriteSelection: Sendable {
+  /// The last revision of the period; nil if it has no end.
+  package var end: Revision?
+  package var author: ByteString?
+  package var namespace: ByteString?
+  /// Single objects, and whole kinds as references without a name; nil for all.
+  package var objects: [ObjectReference]?
+  package var labels: LabelSelector?
+  /// The name of a Helm release.
+  package var release: ByteString?
+
+  package init() {}
+
+  /// Whether it needs the contents of an object.
+  var readsObjects: Bool { labels != nil || release != nil }
+
+  func includes(_ revision: Revision) -> Bool { revision <= end ?? revision }
+
+  func includes(_ writer: ChangeAuthor?) -> Bool {
+    author.map { writer?.involves($0) == true } ?? true
+  }
+
+  /// Whether the object matches before the write or after it.
+  func includesObject(of write: PastWrite) -> Bool {
+    includesPlace(of: write)
+      && write.states.contains { object in
+        labels?.matches(object) != false
+          && release.map { HelmRelease.includes(object, in: $0) } != false
+      }
+  }
+
+  /// Whether the object has a selected kind, name and namespace.
+  func includesPlace(of write: PastWrite) -> Bool {
+    func matches(_ selected: ObjectReference) -> Bool {
+      guard selected.type.qualifiedName == write.type.qualifiedName else { return false }
+      let metadata = write.states.first?["metadata"] ?? .emptyObject
+      return selected.name.isEmpty
+        || selected.name == metadata.string("name")
+          && selected.namespace == metadata["namespace"]?.string
+    }
+    return objects?.contains(where: matches) != false
+      && (namespace == nil || write.states.contains { Self.home(of: $0, write.type) == namespace })
+  }
+
+  /// Returns the namespace that an object is in. A cluster-scoped one can belong to a namespace too.
+  static func home(of object: Value, _ type: ResourceType) -> ByteString? {
+    if type.isNamespaced { return object.string("metadata", "namespace") }
+    if type.isA(.namespaces) { return object.string("metadata", "name") }
+    let ofClaim = type.isVolume ? object[path: "spec", "claimRef", "namespace"]?.string : nil
+    return ofClaim ?? HelmRelease.namespace(of: object)
+  }
+}
+
+extension PastWrite {
+  var states: [Value] { [old, new].compactMap(\.self) }
+}

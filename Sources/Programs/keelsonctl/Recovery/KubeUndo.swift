@@ -1,0 +1,179 @@
+internal import ArgumentParser
+internal import KeelsonAPIMachinery
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonRecovery
+internal import KeelsonStoredObjects
+
+struct KubeUndo: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "undo",
+    abstract: "Reverses what people and their tools did in a period.",
+    usage: """
+      keelsonctl kube undo [options] --since <time> [<kind>[,<kind>] | <kind>/<name> ...]
+      """,
+    discussion: """
+      The flags select writes, in all namespaces unless you give one. Each object returns to the \
+      state that it had before the first of them: deleted ones come back with their UIDs, changed \
+      ones change back, and created ones are deleted. What Kubernetes has deleted with an object \
+      returns with it. Status, Events, Leases and the pods of controllers are left alone.
+
+      The command shows its plan, asks, and writes without admission. It leaves an object that \
+      others have changed since, marks it with !, and exits with 1.
+
+      It uses the store's history since the last compaction. For an older period, give \
+      --from-backups. With the etcd API, --target or --snapshot takes its place.
+      """,
+    examples: [
+      "keelsonctl kube undo --since 15m --author ann",
+      "keelsonctl kube undo --since 10:02 --release web -n shop",
+      "keelsonctl kube undo --since 3h --until 2h networkpolicies --from-backups",
+    ])
+
+  @Option(
+    valueName: "time",
+    help: "The start of the period: this long ago (15m), or a time (10:02, 2026-01-31T12:00:00Z).")
+  var since: String?
+
+  @Option(valueName: "revision", help: "Start the period after this revision instead.")
+  var revision: Int64?
+
+  @Option(valueName: "time", help: "The end of the period (default: now).")
+  var until: String?
+
+  @Option(valueName: "revision", help: "End the period with this revision instead.")
+  var untilRevision: Int64?
+
+  @Option(
+    valueName: "name", help: "Only the writes of this user, also while impersonating another.")
+  var author: String?
+
+  @Option(
+    name: [.customShort("n"), .long], valueName: "name",
+    help:
+      "Only this namespace, with its volumes and the cluster-scoped objects of its Helm releases.")
+  var namespace: String?
+
+  @Flag(name: [.customShort("A"), .long], help: "All namespaces, which is the default.")
+  var allNamespaces = false
+
+  @Option(
+    name: [.customShort("l"), .long], valueName: "labels",
+    help: "Only the objects that match this label selector, before a write or after it.")
+  var selector: String?
+
+  @Option(
+    valueName: "name", help: "Only the objects of this Helm release, and Helm's records of it.")
+  var release: String?
+
+  @Flag(help: "Through the Kubernetes API: read the members' backup target.")
+  var fromBackups = false
+
+  @Option(
+    valueName: "file", help: "Read a snapshot. Without --revision, the period starts at its end.",
+    completion: .file())
+  var snapshot: String?
+
+  @OptionGroup var archive: ArchiveOptions
+  @OptionGroup var server: ServerOptions
+
+  @Flag(help: "Also undo the objects that others have changed since, and lose those changes.")
+  var overwrite = false
+
+  @Flag(help: "Also delete the claims and volumes that were created, with their data.")
+  var deleteVolumes = false
+
+  @Flag(help: "Write even if controllers may then delete these objects, or others.")
+  var force = false
+
+  @Flag(help: "With the etcd API: assume that kube-apiserver has the first encryption key.")
+  var skipKeyCheck = false
+
+  @Flag(help: "Also show the contents of the objects that return, or are deleted.")
+  var diff = false
+
+  @Flag(help: "Only print what would happen.")
+  var dryRun = false
+
+  @Flag(name: [.customShort("y"), .long], help: "Do not ask.")
+  var yes = false
+
+  @Argument(help: "Only these kinds, or these objects.", completion: KubeQuery.kindCompletion)
+  var words: [String] = []
+
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
+
+  func run() async throws {
+    try checkFlags()
+    var undo = UndoRequest()
+    undo.until =
+      try until.map { try PastMoment(at: $0, flag: "--until") }
+      ?? untilRevision.map { .revision(Revision($0)) }
+    undo.author = try author.map(KubeHistory.userName)
+    undo.namespace = allNamespaces ? nil : namespace.map(ByteString.init)
+    undo.release = release.map(ByteString.init)
+    undo.deletesVolumes = deleteVolumes
+
+    var request = RecoveryRequest()
+    request.undo = undo
+    request.moment =
+      try since.map(PastMoment.init(since:)) ?? revision.map { .revision(Revision($0)) }
+    request.labelSelector = selector.map(ByteString.init)
+    request.overwrites = overwrite
+    request.isForced = force
+    request.showsContents = diff
+
+    let run = RecoveryRun(
+      server: server, archive: archive, snapshot: snapshot, fromBackups: fromBackups,
+      skipKeyCheck: skipKeyCheck, dryRun: dryRun, yes: yes, global: global)
+    try await run.run(request, selecting: selecting)
+  }
+
+  private func checkFlags() throws(Failure) {
+    let alternatives = [
+      (since != nil && revision != nil, "--since and --revision"),
+      (until != nil && untilRevision != nil, "--until and --until-revision"),
+      (snapshot != nil && archive.target != nil, "--snapshot and --target"),
+      (namespace != nil && allNamespaces, "--namespace and --all-namespaces"),
+    ]
+    if let (_, flags) = alternatives.first(where: \.0) {
+      throw .badArguments("\(flags) exclude each other")
+    }
+
+    if since == nil, revision == nil, snapshot == nil {
+      throw .badArguments("kube undo command needs the start of a period, such as --since 15m")
+    }
+    if snapshot != nil, since != nil || until != nil {
+      throw .badArguments("a snapshot has no times: use --revision and --until-revision")
+    }
+    if min(revision ?? 1, untilRevision ?? 1) < 1 { throw .badArguments("revisions begin at 1") }
+    if let namespace, let complaint = NamespaceName.errorMessage(ByteString(namespace)) {
+      throw .badArguments("--namespace \(complaint)")
+    }
+  }
+
+  /// Returns the request with the kinds and objects that the arguments name.
+  private func selecting(_ request: RecoveryRequest, in source: any ObjectSource) async throws
+    -> RecoveryRequest
+  {
+    var request = request
+    guard !words.isEmpty else {
+      request.objects = [(UndoRequest.allResources, nil, nil)]
+      return request
+    }
+
+    let query = try await KubeQuery(words, command: "undo", in: source)
+    if query.hasNames, allNamespaces {
+      throw Failure.badArguments("names cannot be combined with --all-namespaces")
+    }
+    // As in kubectl, a name is one in the context's namespace.
+    let home = ByteString(namespace ?? source.traits.namespace)
+    request.objects = query.requests.flatMap { selected in
+      selected.selectedNames.map { name in
+        let isNamespaced = name != nil && selected.type.isNamespaced
+        return (selected.type.qualifiedName, isNamespaced ? home : nil, name.map(ByteString.init))
+      }
+    }
+    return request
+  }
+}

@@ -1,0 +1,130 @@
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonRecovery
+
+/// Shows the plan of `recover` or `undo`, asks, and shows what has turned out otherwise.
+struct RecoveryDialog {
+  let isUndo: Bool
+  let isDryRun: Bool
+  let asks: Bool
+
+  func confirm(_ plan: RecoveryReport, execute: () async throws -> RecoveryReport) async throws {
+    show(plan)
+    if let refusal = plan.refusal { throw Failure(.error, refusal) }
+
+    let count = plan.objects.count(where: \.changesStore)
+    guard count > 0, !isDryRun else { return try finish(plan) }
+    if asks {
+      let objects = counted(count, "object")
+      try Confirmation.ask(isUndo ? "Undo the changes of \(objects)?" : "Recover \(objects)?")
+    }
+
+    let outcome: RecoveryReport
+    do { outcome = try await execute() } catch {
+      Output.writeError(
+        "Some objects may have been written, and the same command finishes the rest. Do not compact"
+          + " the store, which discards what is to be recovered. If a budget refuses the writes,"
+          + " remove it until they are done.\n")
+      throw error
+    }
+
+    showWarnings(outcome.warnings.filter { !plan.warnings.contains($0) })
+    if let refusal = outcome.refusal { throw Failure(.error, refusal) }
+    let planned = Set(plan.objects.map(line))
+    for object in outcome.objects where isShown(object) && !planned.contains(line(object)) {
+      Output.write(line(object))
+    }
+    show(
+      omissions: outcome.omissions.filter { !plan.omissions.contains($0) },
+      notes: outcome.notes.filter { !plan.notes.contains($0) })
+    try finish(outcome)
+  }
+
+  private func show(_ plan: RecoveryReport) {
+    showWarnings(plan.warnings)
+    Output.write("From \(TerminalText.printable(plan.source)):\n")
+    for object in plan.objects where isShown(object) {
+      Output.write(line(object))
+      Output.write(object.difference)
+    }
+
+    let deleted = plan.objects.filter { !isUndo || $0.action == .create }
+    for author in Set(deleted.compactMap(\.deletedBy?.description)).sorted() {
+      let titles = deleted.filter { $0.deletedBy?.description == author }.map(\.title)
+      let objects = titles.count == 1 ? "\(titles[0])" : counted(titles.count, "object")
+      Output.write(TerminalText.printable("note: \(author) deleted \(objects)") + "\n")
+    }
+    show(omissions: plan.omissions, notes: plan.notes)
+
+    guard let around = plan.surroundings else { return }
+    let command = UndoCommandLine(around.period, in: around.namespace, readsBackups: true)
+    Output.writeError(
+      "note: \(TerminalText.printable(around.objects)) went in the same series of deletions."
+        + " To bring back all of it:\n  \(command)\n")
+  }
+
+  private func showWarnings(_ warnings: [ByteString]) {
+    for warning in warnings {
+      Output.writeError(TerminalText.printable(warning) + "\n")
+    }
+  }
+
+  private func show(omissions: [ByteString], notes: [ByteString]) {
+    for omission in omissions {
+      Output.write("! \(TerminalText.printable(omission))\n")
+    }
+    for note in notes {
+      Output.write("note: \(TerminalText.printable(note))\n")
+    }
+  }
+
+  private func isShown(_ object: RecoveryReport.Object) -> Bool { object.action != .unchanged }
+
+  private func line(_ object: RecoveryReport.Object) -> String {
+    let title = object.title + (object.namespace.map { " in \($0)" } ?? "")
+    let text =
+      switch object.action {
+      case .create: "+ \(title)"
+      case .overwrite: "~ \(title)"
+      case .delete: "- \(title)"
+      case .unchanged, .keep:
+        "= \(title): it has changed, and stays as it is; --overwrite replaces it"
+      case .conflict: "! \(title): \(object.reason)"
+      }
+    return TerminalText.printable(text) + "\n"
+  }
+
+  private func finish(_ report: RecoveryReport) throws(Failure) {
+    Output.write(summary(of: report) + "\n")
+    if isUndo, let written = report.written {
+      Output.write(
+        "To reverse this undo: \(UndoCommandLine(written, in: nil, readsBackups: false))\n")
+    }
+
+    let conflicts = report.objects.count { $0.action == .conflict }
+    if conflicts > 0 {
+      let problem =
+        isUndo ? "left as \(conflicts == 1 ? "it is" : "they are")" : "cannot be recovered"
+      throw Failure(.error, "\(counted(conflicts, "object")) \(problem): see the lines with !")
+    }
+    if !report.omissions.isEmpty {
+      let name = isUndo ? "undo" : "recovery"
+      throw Failure(.error, "the \(name) is incomplete: see the lines with !")
+    }
+  }
+
+  private func summary(of report: RecoveryReport) -> String {
+    func count(_ actions: RecoveryReport.Action...) -> Int {
+      report.objects.count { actions.contains($0.action) }
+    }
+    let mood = isDryRun ? "would be " : ""
+    let present = count(.unchanged, .keep)
+    guard isUndo else {
+      return
+        "\(counted(count(.create, .overwrite), "object")) \(mood)recovered, \(present) already present"
+    }
+    return
+      "\(counted(count(.create), "object")) \(mood)recovered, \(count(.overwrite)) changed back, "
+      + "\(count(.delete)) deleted, \(present) already as before"
+  }
+}

@@ -1,0 +1,139 @@
+internal import KeelsonArchive
+internal import KeelsonClient
+internal import KeelsonEncryption
+internal import KeelsonMember
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonRecovery
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
+internal import KeelsonStoredObjects
+
+/// Runs `recover` or `undo`: in a member through the Kubernetes API, or here through the etcd API.
+struct RecoveryRun {
+  /// Adds to a request the objects that the command's arguments name.
+  typealias Selector = (RecoveryRequest, any ObjectSource) async throws -> RecoveryRequest
+
+  let server: ServerOptions
+  let archive: ArchiveOptions
+  let snapshot: String?
+  let fromBackups: Bool
+  let skipKeyCheck: Bool
+  let dryRun: Bool
+  let yes: Bool
+  let global: ConnectionOptions
+
+  func run(_ request: RecoveryRequest, selecting: Selector) async throws {
+    if archive.timeline != nil, archive.target == nil, !fromBackups {
+      throw Failure.badArguments("--timeline needs --target or --from-backups")
+    }
+    var request = request
+    request.timeline = try archive.timelineID()
+    request.usesBackups = fromBackups
+
+    let dialog = RecoveryDialog(isUndo: request.undo != nil, isDryRun: dryRun, asks: !yes)
+    if let client = try server.client(global) {
+      try await run(request, selecting, dialog, in: APISource(client))
+    } else {
+      try await runThroughEtcd(request, selecting, dialog)
+    }
+  }
+
+  private func run(
+    _ request: RecoveryRequest, _ selecting: Selector, _ dialog: RecoveryDialog,
+    in member: APISource
+  ) async throws {
+    guard snapshot == nil, archive.target == nil else {
+      throw Failure.badArguments(
+        "--snapshot and --target need the etcd API; --from-backups reads the members' own target")
+    }
+    var request = try await selecting(request, member)
+    request.isDryRun = true
+    let plan = try await member.recover(request)
+
+    request.isDryRun = false
+    request.expectedPlan = plan.digest
+    // What others write while the question waits is no part of the period.
+    if let period = plan.period {
+      request.undo?.until = .revision(period.end)
+    }
+    try await dialog.confirm(plan) { try await member.recover(request) }
+  }
+
+  private func runThroughEtcd(
+    _ request: RecoveryRequest, _ selecting: Selector, _ dialog: RecoveryDialog
+  ) async throws {
+    if fromBackups {
+      throw Failure.badArguments(
+        "--from-backups needs --kubeconfig; with the etcd API, give --target")
+    }
+    let store = try await KeelsonStore(
+      global, server.encryption.keys(), for: dryRun ? nil : yes ? .confirmed : .unconfirmed)
+    if let mirror = try await store.mirrorState() {
+      throw Failure(
+        .error,
+        "this store is a mirror's copy, and no cluster reads it. Recover into the source: give"
+          + " --endpoints \(TerminalText.printable(mirror.source)) with its credentials,"
+          + " and --target with the copy's backup target")
+    }
+    let selection = try await selecting(request, StoreSource(store))
+    var origin = StoreRecovery.Origin.history
+    if let path = snapshot {
+      try checkUnseenPeriods(inSnapshot: path, at: request.moment)
+      origin = .snapshot(path: path)
+    } else if archive.target != nil {
+      origin = try await .archive(
+        archive.open().caching, own: ArchiveOptions.timeline(of: store.client))
+    }
+
+    var recovery = await makeRecovery(selection, from: origin, store.client, store.keys)
+    var preparation = try await recovery.prepare(from: origin)
+    try await dialog.confirm(preparation.report) {
+      // The store and its keys may have changed while the question waited.
+      if !yes {
+        recovery = await makeRecovery(selection, from: origin, store.client, store.keys)
+        preparation = try await recovery.prepare(again: preparation)
+        if preparation.report.refusal != nil { return preparation.report }
+      }
+      return try await recovery.execute(&preparation)
+    }
+  }
+
+  private func makeRecovery(
+    _ request: RecoveryRequest, from origin: StoreRecovery.Origin, _ client: StoreClient,
+    _ keys: EncryptionKeys
+  ) async -> StoreRecovery {
+    var store = KeelsonStore(client, keys)
+    store.mayHaveRetiredKeys = !skipKeyCheck
+    var recovery = StoreRecovery(
+      request, in: store, history: EtcdHistory(store), keys: keys,
+      olderStates: "--target or --snapshot")
+    if case .history = origin, keys.prefix.isStandard,
+      let keysSince = (try? await client.get(EncryptionRecord.key))?.modRevision
+    {
+      // The members have a local key that they wrote with, unless their keys have changed since.
+      recovery.membersDecrypt = {
+        keysSince < $0.modRevision && !EncryptionKeys.keyName(of: $0.value).hasPrefix("kms:")
+      }
+    }
+    return recovery
+  }
+
+  /// For a snapshot of a mirror's copy: refuses a state of a comparison, and warns of lost changes.
+  private func checkUnseenPeriods(inSnapshot path: String, at moment: PastMoment?) throws {
+    let revision: Revision? = if case .revision(let revision) = moment { revision } else { nil }
+    let records = try BackupHistory(snapshotArgument: path)
+      .records(at: [MirrorKeys.prefix], revision: revision) { _ in true }
+    guard let record = records.first(where: { $0.key == MirrorKeys.state }) else { return }
+    let state = MirrorState(record.value) ?? MirrorState()
+    try state.checkIsComplete()
+    guard revision == nil else { return }
+
+    let ended = records.first { $0.key == MirrorKeys.periods }?.value
+    for period in state.periods(ended, at: state.seen.time)
+    where period.lostAfter != nil && period.start != .origin {
+      Output.writeError("warning: \(period.warning)\n")
+    }
+  }
+}

@@ -1,0 +1,148 @@
+import KeelsonPrimitives
+import Testing
+
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonObjectRecovery
+@testable import KeelsonRegistry
+@testable import KeelsonSerialization
+
+@Suite("The plan of a recovery")
+struct RecoveryPlanTests {
+  /// - Parameter title: `RESOURCE/NAME`. A namespaced object is in `shop`.
+  private func object(
+    _ title: ByteString, uid: ByteString? = nil, _ metadata: ByteString = "",
+    _ rest: ByteString = ""
+  ) throws -> PastObject {
+    let parts = title.split(separator: "/").map { ByteString($0) }
+    let type = try #require(ResourceTable.kubernetes.type(named: parts[0]))
+    let value = try yaml(
+      "{apiVersion: \(type.apiVersion(type.versions[0])), kind: \(type.kind), "
+        + "metadata: {name: \(parts[1]), uid: \(uid ?? parts[1]), \(metadata)}, \(rest)}")
+    let key = type.key(namespace: type.isNamespaced ? "shop" : nil, name: parts[1])
+    return PastObject(StoredRecord(key: key, value: value.json, modRevision: Revision(2)), of: type)
+  }
+
+  private func owner(_ name: ByteString, uid: ByteString? = nil) -> ByteString {
+    "ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: \(name), uid: \(uid ?? name)}]"
+  }
+
+  private let terminating = "deletionTimestamp: '2027-01-01T00:00:00Z'"
+
+  private func plan(
+    _ past: [PastObject], live: [PastObject] = [], hasNamespace: Bool = true,
+    overwrites: Bool = false,
+    _ adjust: (inout LiveState) -> Void = { _ in }
+  ) throws -> RecoveryPlan {
+    var goal = RecoveryGoal(table: .kubernetes, pastTable: .kubernetes)
+    goal.targets = past.map { .init(object: $0) }
+    goal.overwrites = overwrites
+
+    var state = LiveState()
+    for object in (hasNamespace ? [try object("ns/shop")] : []) + live {
+      state.records[object.key] = object.record
+    }
+    state.dependents = live.map(\.record)
+    adjust(&state)
+    return RecoveryPlan(from: state, to: goal)
+  }
+
+  @Test("leaves a live object alone unless it may overwrite it")
+  func liveObjects() throws {
+    var named = try object("cm/named")
+    named.isNamed = true
+    let past = try [
+      object("cm/content"), object("cm/going"), named, object("cm/other"), object("cm/same"),
+    ]
+    let live = try [
+      object("cm/content", "", "data: {}"), object("cm/going", terminating),
+      object("cm/named", "", "data: {}"), object("cm/other", uid: "new"), object("cm/same"),
+    ]
+    #expect(
+      try plan(past, live: live).steps.map(\.action) == [
+        .keep, .conflict(.isTerminating), .conflict(.hasChanged), .conflict(.nameIsTaken),
+        .unchanged,
+      ])
+    #expect(
+      try plan(past, live: live, overwrites: true).steps.count { $0.action == .overwrite } == 4)
+  }
+
+  @Test("needs a namespace that lasts")
+  func namespaces() throws {
+    let map = try object("cm/a")
+    #expect(try plan([map], hasNamespace: false).conflicts == [.namespaceIsGone("shop")])
+    let going = try object("ns/shop", terminating)
+    #expect(
+      try plan([map, object("ns/shop")], live: [going], overwrites: true).conflicts == [
+        .namespaceIsTerminating, .isEmptying,
+      ])
+  }
+
+  @Test("grants no rights in another namespace of the same name")
+  func bindings() throws {
+    var past = try [object("cm/a"), object("rolebindings/team")]
+    for index in past.indices {
+      past[index].namespaceUID = "earlier"
+    }
+    let plan = try plan(past)
+    #expect(plan.lines == ["+ configmap/a", "! rolebinding.rbac.authorization.k8s.io/team"])
+    #expect(plan.conflicts == [.grantsInOtherNamespace])
+    #expect(plan.notices == [.reusedNamespace("shop")])
+  }
+
+  @Test("rejects the dependents of a rejected owner, at any depth")
+  func owners() throws {
+    let past = try [object("cm/a"), object("cm/b", owner("a")), object("cm/c", owner("b"))]
+    #expect(try plan(past).conflicts == [])
+    #expect(try plan(past).ownership.revived.count == 3)
+    #expect(
+      try plan(past, live: [object("cm/a", uid: "new")]).conflicts == [
+        .nameIsTaken, .ownerIsGone("configmap/a"), .ownerIsGone("configmap/b"),
+      ])
+  }
+
+  @Test("names what the replacement of a live owner takes along")
+  func losses() throws {
+    let live = try [object("cm/a", uid: "new"), object("secrets/s", owner("a", uid: "new"))]
+    let plan = try plan([object("cm/a")], live: live, overwrites: true)
+    #expect(plan.losses == ["secret/s in shop"])
+  }
+
+  @Test("gives an address to one Service only")
+  func addresses() throws {
+    let past = try ["svc/a", "svc/b"].map {
+      try object($0, "namespace: shop", "spec: {clusterIP: 10.0.0.5, clusterIPs: [10.0.0.5]}")
+    }
+    let plan = try plan(past) { $0.allocator = ServiceAllocator(ranges: ["10.0.0.0/24"]) }
+    #expect(plan.lines == ["+ service/a", "! service/b"])
+  }
+
+  @Test("retains a volume that returns, and says that its data may be gone")
+  func volumes() throws {
+    let volume = try object(
+      "pv/disk", "",
+      "spec: {persistentVolumeReclaimPolicy: Delete, claimRef: {namespace: shop, name: data, uid: data}}, "
+        + "status: {phase: Bound}")
+    let claim = try object("pvc/data", "", "spec: {volumeName: disk}")
+    let both = try plan([volume, claim])
+    #expect(Volume(both.steps[1].object.record)?.policy == "Retain")
+    #expect(
+      both.notices == [
+        .volumeIsRetained("persistentvolume/disk", formerPolicy: "Delete", hasClaim: true),
+        .omission(.volumeMayBeErased("persistentvolume/disk")),
+      ])
+    let title = "persistentvolume/disk of persistentvolumeclaim/data"
+    #expect(try plan([claim]).notices == [.omission(.volumeIsGone(title))])
+  }
+
+  @Test("writes accounts first, a Namespace after its contents, and rights and quotas last")
+  func order() throws {
+    let titles = ["sa/robot", "cm/a", "ns/shop", "rolebindings/team", "quota/q"]
+    let plan = try plan(titles.reversed().map { try object($0) }, hasNamespace: false)
+    let names = plan.order.transactions.flatMap { transaction -> [ByteString] in
+      guard case .write(let batch) = transaction else { return [] }
+      return batch.map { plan.steps[$0].object.name }
+    }
+    #expect(names == ["robot", "a", "shop", "team", "q"])
+  }
+}

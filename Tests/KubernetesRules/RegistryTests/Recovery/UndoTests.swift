@@ -1,0 +1,280 @@
+import KeelsonDependencies
+import KeelsonPrimitives
+import KeelsonTestSupport
+import Testing
+
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonObjectRecovery
+@testable import KeelsonSerialization
+
+@Suite("An undo")
+struct UndoTests {
+  private let store: RecordedCluster
+  private let ann = WriteSelection(author: "ann")
+
+  init() throws { store = RecordedCluster(try ControlledCluster()) }
+
+  @discardableResult
+  private func create(
+    _ kind: ByteString, _ name: ByteString, _ rest: ByteString = "", as user: ByteString = "admin"
+  ) throws -> Value {
+    try store.act(as: user) {
+      try $0.create("{apiVersion: v1, kind: \(kind), metadata: {name: \(name)}, \(rest)}")
+    }
+  }
+
+  private func edit(_ object: Value, _ value: ByteString, as user: ByteString) throws {
+    try store.act(as: user) { try $0.patch(object, #"{"data": {"k": "\#(value)"}}"#) }
+  }
+
+  private func value(of object: Value) throws -> ByteString? {
+    try store.cluster.get(object)?.string("data", "k")
+  }
+
+  @Test("returns the selected objects to their earlier state, and loses no bystander's write")
+  func model() async throws {
+    let start = try ForecastModel.start().cluster
+    var counts: [ByteString: Int] = [:]
+    let seeds = TestSettings.seeds(60, long: 3_000)
+    for seed in seeds {
+      var model = UndoModel(from: start, seed: seed)
+      try await model.run()
+      let replay = TestSettings.replay(seed: seed, filter: "UndoTests/model")
+      #expect(model.violations == [], "\(model.trace.joined(separator: "\n"))\n\(replay)")
+      counts.merge(model.counts, uniquingKeysWith: +)
+    }
+
+    // A single seed, as in a replay, need not reach every kind of step.
+    guard seeds.count > 1 else { return }
+    for sign in ["+", "~", "-", "!"] {
+      #expect(counts[sign, default: 0] > 0, "\(sign)")
+    }
+  }
+
+  @Test(
+    "writes one transaction, unless the store is too small for it", arguments: [nil, 2] as [Int?])
+  func atomicity(operationsMax: Int?) async throws {
+    let changed = try create("ConfigMap", "changed", "data: {k: old}")
+    let deleted = try create("ConfigMap", "deleted")
+    let start = store.revision
+    try edit(changed, "new", as: "ann")
+    try store.act(as: "ann") { try $0.delete(deleted) }
+    try create("ConfigMap", "created", as: "ann")
+
+    store.operationsMax = operationsMax
+    var plan = try await store.plan(after: start, ann)
+    try await store.execute(&plan)
+    #expect(plan.lines == ["~ configmap/changed", "- configmap/created", "+ configmap/deleted"])
+    #expect(store.commitCount == (operationsMax == nil ? 1 : 3))
+  }
+
+  @Test("keeps a write that comes between its plan and its commit", arguments: [false, true])
+  func race(isCreated: Bool) async throws {
+    let first = store.revision
+    let settings = try create("ConfigMap", "settings", "data: {k: old}", as: "ann")
+    let start = isCreated ? first : store.revision
+    try edit(settings, "bad", as: "ann")
+
+    var plan = try await store.plan(after: start, ann)
+    store.beforeCommit = { try edit(settings, "bob's", as: "bob") }
+    try await store.execute(&plan)
+    #expect(plan.conflicts == [.changedAgain(by: nil, isDeletion: false)])
+    #expect(try value(of: settings) == "bob's")
+  }
+
+  @Test("overwrites a later write only if it is told to")
+  func overwriting() async throws {
+    let settings = try create("ConfigMap", "settings", "data: {k: old}")
+    let start = store.revision
+    try edit(settings, "bad", as: "ann")
+    try edit(settings, "later", as: "bob")
+    let refused = try await store.plan(after: start, ann)
+    #expect(refused.conflicts == [.changedAgain(by: ChangeAuthor(user: "bob"), isDeletion: false)])
+
+    var plan = try await store.plan(after: start, ann) { $0.overwrites = true }
+    try await store.execute(&plan)
+    #expect(try value(of: settings) == "old")
+  }
+
+  @Test("deletes no claim without its flag, and no namespace that holds one")
+  func claims() async throws {
+    let start = store.revision
+    try create("Namespace", "shop", as: "ann")
+    let spec = "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}"
+    try create("PersistentVolumeClaim", "data, namespace: shop", spec, as: "ann")
+
+    let careful = try await store.plan(after: start, ann) { $0.undo?.deletesDependents = true }
+    let claim = "persistentvolumeclaim/data in shop"
+    #expect(careful.conflicts == [.takesAlong([claim], includesData: true), .holdsData])
+    let allowed = try await store.plan(after: start, ann) { $0.undo?.deletesVolumes = true }
+    #expect(allowed.lines == ["- namespace/shop", "- persistentvolumeclaim/data"])
+  }
+
+  @Test("deletes nothing that takes a bystander's object along, unless it is forced to")
+  func dependents() async throws {
+    let start = store.revision
+    try create("Namespace", "shop", as: "ann")
+    try create("ConfigMap", "notes, namespace: shop", as: "bob")
+
+    let notes = ["configmap/notes in shop"]
+    #expect(
+      try await store.plan(after: start, ann).conflicts == [.takesAlong(notes, includesData: false)]
+    )
+    let forced = try await store.plan(after: start, ann) { $0.undo?.deletesDependents = true }
+    #expect(forced.lines == ["- namespace/shop"])
+    #expect(forced.notices == [.alsoDeletes(notes)])
+  }
+
+  @Test("gives a Service its address back from the one that took it")
+  func addresses() async throws {
+    let spec = "spec: {clusterIP: 10.0.0.50, ports: [{port: 80}]}"
+    let old = try create("Service", "old", spec)
+    let start = store.revision
+    try store.act(as: "ann") { try $0.delete(old) }
+    try create("Service", "new", spec, as: "ann")
+
+    var plan = try await store.plan(after: start, ann)
+    try await store.execute(&plan)
+    #expect(plan.lines == ["- service/new", "+ service/old"])
+    let address = try store.cluster.get("networking.k8s.io/v1", "IPAddress", "10.0.0.50")
+    #expect(address?.string("spec", "parentRef", "name") == "old")
+  }
+
+  @Test("selects by namespace, label and Helm release, and names what it leaves out")
+  func selectors() async throws {
+    try create("Namespace", "shop")
+    let start = store.revision
+    let release =
+      "annotations: {meta.helm.sh/release-name: web, meta.helm.sh/release-namespace: shop}"
+    try create("ConfigMap", "chart, namespace: shop, \(release)", as: "ann")
+    try create("ConfigMap", "plain, namespace: shop, labels: {app: a}", as: "ann")
+    try create("ConfigMap", "elsewhere", as: "ann")
+    for name in ["web.v1", "web.v2.v1"] {
+      try create("Secret", "sh.helm.release.v1.\(name), namespace: shop", as: "ann")
+    }
+    try store.act(as: "ann") {
+      try $0.create(
+        "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: r, \(release)}}"
+      )
+    }
+
+    func names(_ select: (inout WriteSelection) throws -> Void) async throws -> [ByteString] {
+      var selection = WriteSelection()
+      try select(&selection)
+      return try await store.plan(after: start, selection).steps.map(\.object.name)
+    }
+    let records = ["sh.helm.release.v1.web.v1", "sh.helm.release.v1.web.v2.v1"]
+    #expect(try await names { $0.namespace = "shop" } == ["r", "chart", "plain"] + records)
+    #expect(try await names { $0.release = "web" } == ["r", "chart", records[0]])
+    #expect(try await names { $0.labels = try LabelSelector("app=a") } == ["plain"])
+
+    var selection = ann
+    selection.namespace = "shop"
+    let notices = try await store.plan(after: start, selection).notices
+    #expect(notices == [.unselectedObjects(["configmap/elsewhere in default"])])
+  }
+
+  @Test("says so if its period holds only the end of a deletion")
+  func lateStart() async throws {
+    let shop = try create("Namespace", "shop")
+    try create("ConfigMap", "prices, namespace: shop")
+    try store.cluster.delete(shop)
+    let start = store.revision
+    try store.cluster.settle(seconds: 30)
+
+    let notices = try await store.plan(after: start, WriteSelection()).notices
+    #expect(notices == [.omission(.deletionBeganEarlier("namespace/shop"))])
+  }
+
+  @Test("brings a CRD back with the objects that went with it")
+  func customResources() async throws {
+    let crd = try store.act(as: "admin") { try $0.create(DeletionModel.crd("Part").jsonText) }
+    let part = try store.act(as: "bob") {
+      try $0.create("{apiVersion: example.com/v1, kind: Part, metadata: {name: p}}")
+    }
+    let start = store.revision
+    try store.act(as: "ann") { try $0.delete(crd) }
+
+    var plan = try await store.plan(after: start, ann)
+    try await store.execute(&plan)
+    #expect(plan.conflicts == [])
+    #expect(try store.cluster.get(part)?[path: "metadata", "uid"] == part[path: "metadata", "uid"])
+  }
+
+  @Test("is suggested for the deletions around a recovered one, and not for those of another time")
+  func widerAccident() async throws {
+    let shop = try create("Namespace", "shop")
+    let maps = try ["old", "first", "second"].map {
+      try create("ConfigMap", "\($0), namespace: shop")
+    }
+    try store.act(as: "ann") { try $0.delete(maps[0]) }
+    try edit(maps[1], "new", as: "ann")
+    let start = store.revision
+    try store.act(as: "ann") { try $0.delete(maps[1]) }
+    try store.act(as: "ann") { try $0.delete(shop) }
+
+    var search = RecoverySearch(
+      [.init(.namespaces, namespace: nil, name: "shop")], in: .kubernetes, filter: nil)
+    try await search.addDeletedObjects(in: store)
+    let accident = try #require(search.widerAccident)
+    #expect(accident.lostObjects == "configmap/first")
+    #expect(accident.start == start)
+    #expect(accident.namespace == "shop")
+  }
+}
+
+@Suite("The reversal of one object's writes")
+struct ReversalTests {
+  private let type = ResourceType.builtIn("deployments")
+
+  private func record(
+    generation: Int, image: ByteString, replicas: Int, by manager: ByteString = "helm"
+  ) throws -> StoredRecord {
+    let object = try yaml(
+      """
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        {name: web, namespace: shop, uid: u, generation: \(generation), managedFields: [
+          {manager: \(manager), operation: Update, time: "2027-01-01T00:00:0\(generation)Z"}]}
+      spec: {replicas: \(replicas), template: {spec: {containers: [{name: c, image: \(image)}]}}}
+      status: {observedGeneration: \(generation)}
+      """)
+    return StoredRecord(
+      key: type.key(namespace: "shop", name: "web"),
+      value: try ObjectCodec.encodeForStorage(object, type).bytes,
+      modRevision: Revision(Int64(generation)))
+  }
+
+  @Test("keeps the status and an autoscaler's replicas, and raises the generation")
+  func controllers() throws {
+    let good = try record(generation: 1, image: "good", replicas: 2)
+    let bad = try record(generation: 2, image: "bad", replicas: 2)
+    var reversal = Reversal(type, from: good)
+    reversal.followSelected(PastWrite(type, from: good, to: bad, by: nil), to: bad)
+    reversal.catchUp(
+      with: try record(generation: 3, image: "bad", replicas: 5, by: "kube-controller-manager"))
+
+    guard case .write(let value) = reversal.result, let object = StoredValue(value).object else {
+      Issue.record("nothing is written")
+      return
+    }
+    #expect(reversal.interference == nil)
+    #expect(object.list("spec", "template", "spec", "containers").first?["image"] == "good")
+    #expect(object.number("spec", "replicas") == 5)
+    #expect(object.number("metadata", "generation") == 4)
+    #expect(object.number("status", "observedGeneration") == 3)
+    let managers = object.list("metadata", "managedFields").map { $0.string("manager") }
+    #expect(managers == ["helm", "kube-controller-manager"])
+  }
+
+  @Test(
+    "takes the same change by a person's tool for an interference",
+    arguments: ["kubectl-edit", "argocd"] as [ByteString])
+  func people(manager: ByteString) throws {
+    var reversal = Reversal(type, from: try record(generation: 2, image: "bad", replicas: 2))
+    reversal.catchUp(with: try record(generation: 3, image: "bad", replicas: 5, by: manager))
+    #expect(reversal.interference == .changedAgain(by: nil, isDeletion: false))
+  }
+}
