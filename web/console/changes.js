@@ -3,26 +3,26 @@
 import { get, pause } from "./api.js";
 import { difference } from "./diff.js";
 import { namespaceField } from "./namespaces.js";
-import { badge, command, deferred, element, failure, field, filters, fullName, kindField, more, objectLink, state, time } from "./dom.js";
+import { badge, checkbox, command, deferred, element, failure, field, filters, fullName, kindField, link, more, objectLink, state, time, timeField } from "./dom.js";
 
 const POLL_MILLISECONDS = 2000;
 const ENTRIES_MAX = 1000;
 /** Pages can be short or empty. So many are read to find a screenful, before the user is asked. */
 const PAGES_MAX = 10;
 const SCREEN_ENTRIES = 25;
+/** How far the leader's clock may be behind the browser's. */
+const CLOCK_TOLERANCE_MILLISECONDS = 60_000;
 export const HISTORY_HINT = "History needs the verb “read” on history.keelson.dev, in the whole cluster or in the chosen namespace.";
 
 export async function changesView(parameters) {
   const { items: kinds } = await get("search", { kinds: true });
-  const { resource, user, all } = parameters;
-  // A filter by kind or author asks for all of their changes.
-  const bookkeeping = all || resource || user ? "" : "false";
-  const filter = { resource, user, all, bookkeeping, namespace: namespaceOf(parameters, kinds) };
-  const checkbox = element("input", { type: "checkbox", name: "all", value: "true", checked: Boolean(all) });
+  const { resource, user, since, until, controllers, all } = parameters;
+  const filter = { namespace: namespaceOf(parameters, kinds), resource, user, since, until, controllers, all };
   return [
     element("h1", "Changes"),
-    filters("changes", "Filter", namespaceField(parameters), kindField(kinds, resource),
-      field("Author", "user", parameters, "Anyone"), element("label.check", checkbox, "Leases, Events, status updates and bookkeeping")),
+    filters("changes", "Filter", namespaceField(parameters), kindField(kinds, resource), field("Author", "user", parameters, "Anyone"),
+      timeField("From", "since", parameters), timeField("To", "until", parameters),
+      checkbox("Controllers", "controllers", controllers || all), checkbox("Leases, Events and status updates", "all", all)),
     deferred(() => timeline(filter), HISTORY_HINT),
   ];
 }
@@ -34,20 +34,37 @@ export function namespaceOf({ namespace, resource }, kinds) {
 
 async function timeline(filter) {
   const list = element("div.card.timeline");
-  const [empty, end] = [state("No changes", "New ones appear here as they happen."), element("div")];
-  const omissions = element("div");
+  const [empty, end] = [state("No changes", !filter.until && "New ones appear here as they happen."), element("div")];
+  const [omissions, offer] = [element("div"), element("div")];
+  const tally = controllerTally(filter);
+  // Times are shown in whole seconds, and the period includes its last.
+  const until = filter.until?.replace(/(:\d\d)Z$/, "$1.999999999Z");
+  const request = { ...filter, until, controllers: filter.controllers || filter.all ? "mark" : "count" };
+  const entries = (items, backups) => items.map((item) => entry({ ...item, backups }, tally.isKnown && filter));
 
   async function read(position) {
-    const page = await get("history", { ...filter, ...position });
+    const page = await get("history", { ...request, ...position });
+    tally.add(page, position);
+    if (until && !tally.isKnown) throw new Error("The member is an earlier release, which cannot end the period.");
     const notice = omission(page);
     if (notice && !omissions.textContent.includes(notice.textContent)) omissions.append(notice);
     return page;
   }
 
-  function append({ items, before, compactedRevision, backupsBefore, backups, gap }, pages = 1, goal = list.children.length + SCREEN_ENTRIES) {
-    list.append(...items.map((item) => entry({ ...item, backups })));
+  /** Without a start, the list is no accident but the whole history, so it gets no command. */
+  function offerUndo() {
+    const rows = [...list.children].filter((node) => node.undoable);
+    if (!filter.since || !rows.length) return offer.replaceChildren();
+    const writes = { first: rows.at(-1).undoable.first, last: rows[0].undoable.last, backups: rows.at(-1).backups };
+    offer.replaceChildren(...undoCommand("To undo what people and their tools did in this list:", writes, filter));
+  }
+
+  function append({ items, before, compactedRevision, isComplete, backupsBefore, backups, gap }, pages = 1, goal = list.children.length + SCREEN_ENTRIES) {
+    list.append(...entries(items, backups));
+    offerUndo();
     if (!before && !backupsBefore) {
-      return [warning(gap), element("p.muted", compactedRevision ? "Earlier changes are compacted." : "The history begins here.")];
+      const beginning = `The ${filter.since ? "period" : "history"} begins here.`;
+      return [warning(gap), element("p.muted", compactedRevision && !isComplete ? "Earlier changes are compacted." : beginning)];
     }
 
     const source = { before: before ?? backupsBefore, backups: backups || !before };
@@ -64,6 +81,7 @@ async function timeline(filter) {
   async function follow(after) {
     for (;;) {
       await pause(POLL_MILLISECONDS);
+      const counted = tally.count;
       const page = await read({ after });
       for (let pages = 1; page.before && pages < PAGES_MAX; pages++) {
         const { items, before } = await read({ after, before: page.before });
@@ -71,8 +89,12 @@ async function timeline(filter) {
       }
       after = page.revision;
       // If even more has happened, start over rather than leave a gap.
-      if (page.before) list.replaceChildren();
-      list.prepend(...page.items.map(entry));
+      if (page.before) {
+        list.replaceChildren();
+        tally.startOver(counted);
+      }
+      list.prepend(...entries(page.items));
+      if (page.items.length) offerUndo();
 
       let { before, backups } = page;
       while (page.items.length && list.children.length > ENTRIES_MAX) {
@@ -85,8 +107,49 @@ async function timeline(filter) {
 
   const first = await read();
   end.append(element("div", append(first)));
-  follow(first.revision).catch((error) => list.before(failure(error, HISTORY_HINT)));
-  return [omissions, list, empty, end];
+  const hasEnded = new Date(filter.until) < new Date(Date.now() - CLOCK_TOLERANCE_MILLISECONDS);
+  if (!hasEnded) follow(first.revision).catch((error) => list.before(failure(error, HISTORY_HINT)));
+  return [omissions, tally.node, offer, list, empty, end];
+}
+
+/** Adds up how many changes by controllers the pages of a list have left out, and says so. */
+function controllerTally(filter) {
+  const node = element("p.muted");
+  let oldest = Infinity;
+
+  function draw() {
+    if (filter.controllers || filter.all) return;
+    if (!tally.isKnown) return node.replaceChildren("The member is an earlier release, so the list includes the changes by controllers.");
+    if (!tally.count) return node.replaceChildren();
+    const changes = `${tally.count} ${tally.count === 1 ? "change" : "changes"}`;
+    node.replaceChildren(`${changes} by controllers left out. `, link("changes", { ...filter, controllers: true }, "Show them"));
+  }
+
+  const tally = {
+    node,
+    count: 0,
+    isKnown: true,
+    add({ controllerChanges, before }, position = {}) {
+      if (controllerChanges === undefined) tally.isKnown = false;
+      // A long list drops its oldest rows, and reads them again on demand.
+      if (position.after || (position.before ?? 0) <= oldest) tally.count += controllerChanges ?? 0;
+      if (!position.after) oldest = Math.min(oldest, before ?? position.before ?? Infinity);
+      draw();
+    },
+    startOver(dropped) {
+      tally.count -= dropped;
+      oldest = Infinity;
+      draw();
+    },
+  };
+  return tally;
+}
+
+/** Shows the command for the writes of a range of revisions that match a filter. Unlike times, revisions are exact. */
+function undoCommand(caption, { first, last, backups }, { resource, namespace, user }) {
+  const range = ["--revision", String(first - 1), "--until-revision", String(last)];
+  const words = [resource, range, namespace && ["-n", namespace], user && `--author=${user}`, backups && "--from-backups"];
+  return [element("p.caption", caption), command("kube undo", ...words)];
 }
 
 /** Says what the server has left out of a page. */
@@ -104,26 +167,43 @@ export function authorName({ user, impersonator, manager }) {
   return `${impersonator ? `${impersonator} as ` : ""}${user}${manager ? ` (${manager})` : ""}`;
 }
 
-function entry({ changes, count, applySet, tooLarge, ...stamp }) {
-  if (count === 1 && !applySet) return change(changes[0], stamp);
+/** Returns the row of a transaction. With the filter that has selected its changes, it offers to undo them. */
+function entry({ changes, count, applySet, tooLarge, ...stamp }, filter) {
+  // `undo` leaves the work of controllers to them.
+  const isUndoable = filter && (count > changes.length || changes.some((each) => !each.byController));
+  const undoable = isUndoable && { first: changes[0].revision, last: stamp.revision, backups: stamp.backups };
+  const offer = () => undoable && [
+    undoCommand("To undo this change:", undoable, filter),
+    stamp.time && element("p.links", link("changes", { ...filter, since: stamp.time }, "Changes from here on")),
+  ];
+  const node = count === 1 && !applySet ? change(changes[0], stamp, offer) : batch({ changes, count, applySet, tooLarge }, stamp, offer);
+  return Object.assign(node, { undoable });
+}
+
+function batch({ changes, count, applySet, tooLarge }, stamp, offer) {
   const size = tooLarge ? "too large to list" : `${count} ${count === 1 ? "object" : "objects"}`;
   const restored = applySet?.restores ? ` (back to version ${applySet.restores})` : "";
   const title = applySet
     ? [badge(applySet.restores ? "rollback" : "applied"), element("span.title", element("span.muted", "Apply set "), applySet.name, element("span.muted", ` version ${applySet.version}${restored}${stamp.author ? "" : ` by ${applySet.user}`}, ${size}`))]
     : [badge("batch"), element("span.title", `One transaction, ${size}`)];
   return row(title, stamp, async () => [
+    offer(),
     element("div.card", changes.map((each) => change(each, stamp))),
     count > changes.length && element("p.muted", `And ${count - changes.length} more. Filter by namespace or kind to see them.`),
   ]);
 }
 
 /** Returns a row that opens to the diff of one change. */
-export function change(object, stamp) {
+export function change(object, stamp, offer) {
   const { action, kind, resource, namespace, name } = object;
   const version = { resource, namespace, name, revision: object.revision ?? stamp.revision, backups: stamp.backups };
   const title = [badge(action), element("span.title", element("span.muted", `${kind} `), fullName(object))];
   return row(title, stamp, async () => [
-    action === "deleted" && command("keelsonctl", "kube", "recover", `${resource}/${name}`, ...(namespace ? ["-n", namespace] : [])),
+    action === "deleted" && [
+      element("p.caption", "To bring back this object:"),
+      command("kube recover", `${resource}/${name}`, namespace && ["-n", namespace], stamp.backups && "--from-backups"),
+    ],
+    offer?.(),
     changeDifference(await get("history", version), version),
     element("p.links", objectLink(version, "This version"), action !== "deleted" && objectLink({ resource, namespace, name }, "Current object")),
   ]);

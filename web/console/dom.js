@@ -59,7 +59,7 @@ export function filters(view, action, ...fields) {
     dispatchEvent(new Event("hashchange"));
   };
   const onchange = ({ target }) => {
-    if (target.type !== "text") target.form.requestSubmit();
+    if (!["text", "datetime-local"].includes(target.type)) target.form.requestSubmit();
   };
   return element("form", { onsubmit, onchange }, fields, element("button.primary", action));
 }
@@ -67,6 +67,22 @@ export function filters(view, action, ...fields) {
 export function field(label, name, parameters, placeholder = "") {
   const properties = { name, placeholder, value: parameters[name] ?? "", spellcheck: false, autocapitalize: "off" };
   return element("label", label, element("input", properties));
+}
+
+export function checkbox(label, name, checked) {
+  return element("label.check", element("input", { type: "checkbox", name, value: "true", checked: Boolean(checked) }), label);
+}
+
+/** Shows local time. The address gets UTC, so that a link means the same to a colleague elsewhere. */
+export function timeField(label, name, parameters) {
+  const seconds = (date) => date.toISOString().slice(0, 19);
+  const local = (date) => seconds(new Date(date - date.getTimezoneOffset() * 60_000));
+  const utc = element("input", { type: "hidden", name, value: parameters[name] ?? "" });
+  const oninput = ({ target }) => {
+    utc.value = target.value && `${seconds(new Date(target.value))}Z`;
+  };
+  const value = utc.value && local(new Date(utc.value));
+  return element("label", label, element("input", { type: "datetime-local", step: 1, value, oninput }), utc);
 }
 
 export function kindField(kinds, selected) {
@@ -78,9 +94,21 @@ export function kindField(kinds, selected) {
   return element("label", "Kind", element("select", { name: "resource" }, new Option("All kinds", ""), sorted.map(option)));
 }
 
-/** Shows a shell command. Names may contain anything, so words are quoted. */
-export function command(...words) {
-  const text = words.map((word) => (/^[\w./:=@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(" ");
+let commands;
+
+/** Takes the program and the flags with which commands reach the console's server. */
+export function directCommands(session) {
+  commands = session.commands;
+}
+
+/** Shows a command of keelsonctl, such as "kube recover". Names may contain anything, so words are quoted. */
+export function command(name, ...words) {
+  const { program, isPlugin, flags, needsToken } = commands;
+  const path = name.split(" ").slice(isPlugin ? -1 : 0);
+  const quoted = (word) => (/^[\w./:=@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+  // If the variable is not set, the command fails, rather than run as the kubeconfig's user.
+  const token = needsToken ? ' --token="$TOKEN"' : "";
+  const text = [...program, ...path, ...words.flat().filter(Boolean), ...flags].map(quoted).join(" ") + token;
   const onclick = async ({ target }) => {
     await navigator.clipboard.writeText(text);
     target.textContent = "Copied";

@@ -3,7 +3,7 @@
 import { accessView } from "./access.js";
 import { get, getIfAllowed, leaveView, query, takeToken } from "./api.js";
 import { changesView } from "./changes.js";
-import { deferred, state } from "./dom.js";
+import { deferred, directCommands, state } from "./dom.js";
 import { healthView } from "./health.js";
 import { loadNamespaces } from "./namespaces.js";
 import { objectsView } from "./objects.js";
@@ -18,6 +18,7 @@ let session;
 async function load(view, parameters, section) {
   if (!views.has(view)) return state("There is no such page");
   session ??= await get("session");
+  directCommands(session);
   document.getElementById("user").textContent = session.username;
   document.getElementById("cluster").textContent = session.cluster;
   const own = await loadNamespaces();

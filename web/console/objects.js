@@ -89,7 +89,7 @@ async function versions(object, kind, before, backups) {
   const page = await get("history", { ...object, before, backups });
   const next = page.before ?? (page.backupsBefore && Math.min(page.backupsBefore, page.items.at(-1)?.revision ?? before ?? Infinity));
   if (!page.items.length && !next) {
-    return element("p.muted", "None. Deleted objects are under ", link("changes", { ...object, name: "" }, "Changes"), ".");
+    return element("p.muted", "None. Deleted objects are under ", link("changes", { ...object, name: "", controllers: true }, "Changes"), ".");
   }
   const usesBackups = backups || !page.before;
   return [

@@ -64,7 +64,7 @@ async function versions(set) {
     ];
     const place = set.namespace ? ["-n", set.namespace] : [];
     return disclosure(summary, () => [
-      index > 0 && command("kubectl", "keelson", "rollback", "--applyset", set.applySet, ...place, "--to", String(version)),
+      index > 0 && command("rollback", "--applyset", set.applySet, place, "--to", String(version)),
       deferred(() => changes(set, version), HISTORY_HINT),
     ]);
   }));

@@ -7,10 +7,11 @@ import re
 import shlex
 import unittest
 from pathlib import Path
+from urllib.parse import quote, unquote
 
 from browser import Browser, start_console
-from harness import PROGRAMS, Case, named, until
-from support import Cluster, archive_and_compact, binding, core, manifest, rbac, rule
+from harness import PEERS, PORTS, PROGRAMS, Case, must_run, named, until
+from support import Cluster, archive_and_compact, binding, core, manifest, next_second, rbac, rfc3339, rule, write_kubeconfig
 
 EXAMPLES = Path(__file__).parents[4] / "examples/manifests"
 MARKUP = "<img src=x onerror=alert(1)>'$(id)"
@@ -64,7 +65,7 @@ class Console(Case):
         page.click("summary", "createdSecret shop/payments")
         page.click("summary", "Apply set")
         page.click("details details summary", "Deployment shop/storefront")
-        self.check("deleted", "keelsonctl kube recover configmaps/banner -n shop", "password: '***", "+  replicas: 2")
+        self.check("deleted", "keelsonctl kube recover configmaps/banner -n shop --kubeconfig=", "password: '***", "+  replicas: 2")
         page.go("#/changes?namespace=nowhere")
         self.check("empty", "No changes")
         self.assertEqual(self.pick(""), ["", "default", "kube-node-lease", "kube-public", "kube-system", "shop", "nowhere"])
@@ -115,7 +116,7 @@ class Console(Case):
         text = self.check("rollback", "billing version 3 (back to version 1)", "The history begins here")
         self.assertEqual(text.count("Apply set billing"), 3)
         self.assertNotIn("kube-root-ca.crt", text)
-        page.go("#/changes?namespace=default&all=true")
+        page.click("a", "Show them")
         page.wait_for("kube-root-ca.crt")
         page.go("#/objects?resource=deployments.apps")
         self.check("columns", "READY\tUP-TO-DATE", "storefront\tshop\t0/2")
@@ -245,6 +246,104 @@ class Console(Case):
         page.click("button", "Show older versions from the backups")
         self.check("versions", "-  tea: old", "created")
         self.assertEqual(page.errors(), [])
+
+    def offered(self, verb):
+        """Returns the first command with a verb that the page shows."""
+        script = "return [...document.querySelectorAll('.command code')].map(code => code.textContent)"
+        return until(lambda: [text for text in self.page.run(script) if f" {verb} " in text], verb)[0]
+
+    def undone(self):
+        """Returns the words of the first `undo` command, between its name and the flags that select the server."""
+        return shlex.split(self.offered("undo"))[3:-2]
+
+    def test_period_and_undo(self):
+        page, cluster = self.page, self.cluster
+        until(lambda: list(self.folder.glob("backups/*/*/*.json")), "a full backup")
+        page.call("/goog/cdp/execute", cmd="Emulation.setTimezoneOverride", params={"timezoneId": "Asia/Kolkata"})
+
+        def write(name, **headers):
+            created = cluster.call("POST", core("configmaps", "shop"), named(name), headers)[1]
+            return int(created["metadata"]["resourceVersion"])
+
+        cluster.grant(MARKUP, rule("create", "configmaps"), namespace="shop")
+        start = next_second()
+        first, last = (write(name, **{"Impersonate-User": MARKUP}) for name in ["first", "last"])
+        for number in range(3):
+            write(f"derived-{number}", **{"User-Agent": "kube-controller-manager/v1"})
+        end = next_second() - 1
+        write("later")
+
+        page.open(start_console(self, cluster.kubeconfig)[1])
+        page.wait_for("kubernetes-admin")
+        page.go("#/changes?namespace=shop")
+        self.assertNotRegex(page.wait_for("shop/later", "by controllers left out"), "derived|kube-root-ca|To undo")
+        page.run(
+            "document.querySelectorAll('[type=datetime-local]').forEach((input, index) => {"
+            "input.value = arguments[index]; input.dispatchEvent(new Event('input')) })",
+            *(rfc3339(seconds + 19800)[:-1] for seconds in (start, end)),
+        )
+        page.click("button", "Filter")
+        self.assertNotRegex(self.check("period", "3 changes by controllers left out", "The period begins here"), "later|banner|derived")
+        self.assertIn(f"since={rfc3339(start)}&until={rfc3339(end)}", unquote(page.run("return location.hash")))
+        self.assertEqual(self.undone(), ["--revision", str(first - 1), "--until-revision", str(last), "-n", "shop"])
+
+        page.go("#/changes?namespace=shop&controllers=true")
+        page.click("summary", "derived-0")
+        self.assertNotIn("To undo", page.wait_for("name: derived-0"))
+        page.click("summary", "shop/last")
+        self.assertEqual(self.undone(), ["--revision", str(last - 1), "--until-revision", str(last), "-n", "shop"])
+        page.click("a", "Changes from here on")
+        self.assertNotIn("banner", page.wait_for("shop/later", "in this list"))
+
+        archive_and_compact([cluster])
+        page.go(f"#/changes?resource=configmaps&since={rfc3339(start)}&user={quote(MARKUP)}")
+        page.click("button", "from the backups")
+        self.check("undo", "shop/first")
+        selection = ["configmaps", "--revision", str(first - 1), "--until-revision", str(last)]
+        self.assertEqual(self.undone(), [*selection, f"--author={MARKUP}", "--from-backups"])
+        must_run("sh", "-c", self.offered("undo") + " --yes", environment={"PATH": f"{PROGRAMS}:{os.environ['PATH']}"})
+        self.assertEqual([cluster.status(core(f"configmaps/{name}", "shop")) for name in ["first", "last", "later"]], [404, 404, 200])
+        self.assertEqual(page.errors(), [])
+
+    def test_commands_reach_the_shown_server(self):
+        page, cluster = self.page, self.cluster
+        programs = self.folder / "bin"
+        programs.mkdir()
+        for name in "keelsonctl", "kubectl-keelson":
+            (programs / name).symlink_to(PROGRAMS / "keelsonctl")
+        (programs / "kubectl").symlink_to(PEERS / "bin/kubectl")
+        plugin, path = programs / "kubectl-keelson", f"{programs}:{os.environ['PATH']}"
+
+        # After the console has started, its kubeconfig gets another current context.
+        config, empty = self.folder / "ann's config", self.folder / "empty"
+        admin = json.loads(cluster.config_of(cluster.token).read_text())
+        empty.write_text("{}")
+        unused = f"https://127.0.0.1:{next(PORTS)}"
+        elsewhere = write_kubeconfig(self.folder, unused, cluster.data / "kube/ca.crt", "none")
+        server = f"--server=https://ann:{VALUE}@127.0.0.1:{cluster.port}"
+        overrides = [server, f"--token={cluster.token}", "--as=bob", "--as-group=system:masters"]
+
+        for words, variable, author in [
+            ([programs / "keelsonctl", "ui", f"--kubeconfig={os.path.relpath(config)}"], elsewhere, "kubernetes-admin"),
+            ([plugin, "ui"], config, "kubernetes-admin"),
+            ([programs / "keelsonctl", "ui"], f"{empty}:{config}", "kubernetes-admin"),
+            ([plugin, "ui", *overrides], elsewhere, "bob"),
+        ]:
+            config.write_text(json.dumps(admin))
+            console = self.start(*words, "--port=0", environment={"KUBECONFIG": str(variable)})
+            console.wait_until(lambda console=console: "Ctrl-C" in console.log.read_text())
+            config.write_text(json.dumps(admin | {"current-context": "other"}))
+            page.open(re.findall(r"http://\S+", console.log.read_text())[0])
+            page.click("summary", "deletedConfigMap shop/banner")
+            line = self.offered("recover")
+            self.assertNotIn(cluster.token, line)
+            self.assertNotIn(VALUE, line)
+
+            shell = {"PATH": path, "KUBECONFIG": str(elsewhere), "KEELSONCTL_ENDPOINTS": unused, "TOKEN": cluster.token}
+            must_run("sh", "-c", f"cd / && {line} --yes", environment=shell)
+            newest = cluster.get("/apis/keelson.dev/v1/history?resource=configmaps&namespace=shop&name=banner")["items"][0]
+            self.assertEqual(newest["author"]["user"], author)
+            cluster.must("DELETE", core("configmaps/banner", "shop"))
 
     def test_views(self):
         self.page.open(start_console(self, self.cluster.kubeconfig)[1])

@@ -3,6 +3,7 @@
 import itertools
 import json
 import re
+import time
 
 from harness import PROGRAMS, RBAC, Client, Member, must_run, named, run, until
 
@@ -114,6 +115,17 @@ def archive_and_compact(members, *login):
     revision = json.loads(control("put", "k", "v", "-w", "json"))["header"]["revision"]
     until(lambda: max(map(archived, members)) >= revision, "the upload")
     control("compaction", "--physical", str(revision))
+
+
+def next_second():
+    """Waits until earlier and later writes have different times in the history, and returns the Unix time of the later ones."""
+    second = int(time.time() + 0.5) + 1
+    time.sleep(second + 0.05 - time.time())
+    return second
+
+
+def rfc3339(seconds):
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
 def audit_flags(folder):
