@@ -41,6 +41,16 @@ struct AccessReviewTests {
       replay: TestSettings.replay(seed: seed, filter: "AccessReviewTests/authors"))
   }
 
+  @Test("the history shows what people did, from every source")
+  func people() async throws { try await runPythonTests("review/people", ["Sources"]) }
+
+  @Test(
+    "the history tells Helm from kube-controller-manager", .release,
+    .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
+  func peopleBesideControllers() async throws {
+    try await runPythonTests("review/people", ["RealCluster"])
+  }
+
   @Test("the audit log sees each resource of a request")
   func auditing() async throws { try await runPythonTests("review/auditing") }
 

@@ -9,6 +9,16 @@ struct BackupReportTests {
   @Test("report only what they have checked")
   func reports() async throws { try await runPythonTests("backups/reports") }
 
+  @Test("say how far back a history reaches, and why")
+  func reach() async throws { try await runPythonTests("backups/reach", ["Sources"]) }
+
+  @Test(
+    "keep their history behind a kube-apiserver that does not compact", .release,
+    .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
+  func behindAPIServer() async throws {
+    try await runPythonTests("backups/reach", ["BehindAPIServer"])
+  }
+
   @Test("recover the dependents of owners that are overwritten")
   func replacedOwners() async throws { try await runPythonTests("backups/replaced_owners") }
 

@@ -1,0 +1,2 @@
+image: storefront:1
+denyAll: false

@@ -1,0 +1,15 @@
+import KeelsonProcessHarness
+import KeelsonTestSupport
+import Testing
+
+@Suite("The command undo", .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
+struct UndoCommandTests {
+  @Test("reverses the selected writes through both APIs, and from backups")
+  func commands() async throws { try await runPythonTests("review/undoing") }
+
+  @Test(
+    "puts Helm's accidents right beside kube-apiserver, on Keelson and on a mirrored etcd",
+    .release,
+    .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
+  func helm() async throws { try await runPythonTests("backups/undo_helm") }
+}
