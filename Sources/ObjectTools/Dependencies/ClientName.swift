@@ -12,7 +12,8 @@ package enum ClientName {
 
   /// k3s runs all components in one program.
   private static let controlPlaneManagers: Set<ByteString> = [
-    "cloud-controller-manager", "k3s", "kube-apiserver", "kube-controller-manager",
+    "cloud-controller-manager", "clusterrole-aggregation-controller", "k3s", "kube-apiserver",
+    "kube-controller-manager",
     "kube-scheduler", "kubelet",
   ]
 

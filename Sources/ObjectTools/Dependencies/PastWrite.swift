@@ -58,12 +58,10 @@ package struct PastWrite: Sendable {
     case .finalization: return true
     case .modification:
       if changesOnlyStatus { return true }
+      if changesOnlyFieldsOfControllers { return true }
       if renewedEntries.contains(where: Self.isInteractive) { return false }
-      if changesOnlyLifetime { return true }
-      // The writer's entry keeps its time within one second, and so does one that only loses a field.
-      let writers = renewedEntries.isEmpty ? changedEntries : renewedEntries
-      if writers.contains(where: Self.isInteractive) { return false }
-      return !writers.isEmpty && writers.allSatisfy(Self.isOfController) || hasController(object)
+      return changesOnlyLifetime
+        || hasController(object) && !changedEntries.contains(where: Self.isInteractive)
 
     // No controller brings these back, so their loss must not pass for routine.
     case .deletion where holdsDataOrIdentity(object): return false
@@ -101,6 +99,30 @@ package struct PastWrite: Sendable {
   private var isSideEffect: Bool {
     type.qualifiedName == "ipaddresses.networking.k8s.io"
       || type.isA(.resourceQuotas) && changesOnlyStatus
+  }
+
+  /// Whether each changed field belongs to controllers alone. Unlike the times in `managedFields`,
+  /// this also holds for several writes that are seen as one.
+  private var changesOnlyFieldsOfControllers: Bool {
+    guard let old, let new else { return false }
+    return Self.isOwnedByControllers(
+      from: Self.content(of: old), to: Self.content(of: new), FieldOwners(of: old),
+      FieldOwners(of: new))
+  }
+
+  private static func isOwnedByControllers(
+    from old: Value?, to new: Value?, _ before: FieldOwners, _ after: FieldOwners
+  ) -> Bool {
+    if old == new { return true }
+    // A field that is removed has no owner any more.
+    let owners = new == nil ? before : after
+    if owners.areControllersOfWholeValue { return true }
+
+    let names = Set([old, new].flatMap { $0?.object?.members.map(\.name) ?? [] })
+    guard !names.isEmpty else { return owners.areControllers }
+    return names.allSatisfy {
+      isOwnedByControllers(from: old?[$0], to: new?[$0], before[$0], after[$0])
+    }
   }
 
   /// Whether only finalizers and owner references change.
@@ -148,5 +170,32 @@ package struct PastWrite: Sendable {
     }
     let others: [ResourceType] = [.secrets, .configMaps, .serviceAccounts, .services]
     return type.holdsData || others.contains(where: type.isA)
+  }
+}
+
+/// The entries of `managedFields` that have one field, each with what it has below that field.
+private struct FieldOwners {
+  private var entries: [(isController: Bool, fields: Value)] = []
+
+  init(of object: Value) {
+    entries = object.list("metadata", "managedFields").compactMap { entry in
+      guard let fields = entry["fieldsV1"], fields != .emptyObject else { return nil }
+      return (PastWrite.isOfController(entry), fields)
+    }
+  }
+
+  subscript(name: ByteString) -> FieldOwners {
+    var inner = self
+    inner.entries = entries.compactMap { entry in
+      entry.fields["f:" + name].map { (entry.isController, $0) }
+    }
+    return inner
+  }
+
+  var areControllers: Bool { !entries.isEmpty && entries.allSatisfy(\.isController) }
+
+  /// The same for an atomic value, such as a reference, whose members are not listed.
+  var areControllersOfWholeValue: Bool {
+    areControllers && entries.allSatisfy { $0.fields == .emptyObject }
   }
 }

@@ -17,8 +17,10 @@ struct PastWriteTests {
     PastWrite(.builtIn(resource), from: old, to: new, by: author).isControllerWork
   }
 
-  private func managed(by manager: ByteString, second: Int = 1) -> ByteString {
-    "managedFields: [{manager: \(manager), time: '2027-01-01T00:00:0\(second)Z'}]"
+  /// - Parameter owners: each manager, and the one field of the spec that it owns.
+  private func managed(by owners: KeyValuePairs<ByteString, ByteString>) -> ByteString {
+    let entries = owners.map { "{manager: \($0), fieldsV1: {'f:spec': {'f:\($1)': {}}}}" }
+    return "managedFields: [\(entries.joined(separator: ", "))]"
   }
 
   private let owned = "ownerReferences: [{kind: Any, name: o, uid: o, controller: true}]"
@@ -41,22 +43,27 @@ struct PastWriteTests {
     let flux = ChangeAuthor(
       user: "system:serviceaccount:flux-system:flux", manager: "kustomize-controller")
     #expect(
-      !isController("deployments", nil, try object(managed(by: "kustomize-controller")), by: flux))
-    #expect(!isController("deployments", try object(managed(by: "helm")), nil))
+      !isController(
+        "deployments", nil, try object(managed(by: ["kustomize-controller": "a"])), by: flux))
+    #expect(!isController("deployments", try object(managed(by: ["helm": "a"])), nil))
   }
 
-  @Test("includes the status, finalizers, and what the control plane writes")
+  @Test("includes the status, finalizers, and the fields that only the control plane owns")
   func modifications() throws {
-    let old = try object(managed(by: "helm"), "spec: {}")
-    let changed = "spec: {volumeName: v}"
+    let helm = managed(by: ["helm": "a"])
+    let both = managed(by: ["helm": "a", "kube-controller-manager": "b"])
+    let old = try object(helm, "spec: {a: 1}")
     func isWork(_ metadata: ByteString, _ rest: ByteString) throws -> Bool {
       isController("persistentvolumeclaims", old, try object(metadata, rest))
     }
-    #expect(try isWork(managed(by: "helm"), "spec: {}, status: {phase: Bound}"))
-    #expect(try isWork(managed(by: "operator") + ", finalizers: [a]", "spec: {}"))
-    #expect(try isWork(managed(by: "kube-controller-manager"), changed))
-    #expect(try !isWork(managed(by: "kubectl-edit") + ", finalizers: [a]", "spec: {}"))
-    #expect(try !isWork(managed(by: "helm", second: 2), changed))
+    #expect(try isWork(helm, "spec: {a: 1}, status: {phase: Bound}"))
+    #expect(try isWork(helm + ", finalizers: [f]", "spec: {a: 1}"))
+    #expect(try isWork(both, "spec: {a: 1, b: {name: v}}"))
+    #expect(try !isWork(managed(by: ["kubectl-edit": "a"]) + ", finalizers: [f]", "spec: {a: 1}"))
+
+    // A controller's write does not hide a person's that is seen together with it.
+    #expect(try !isWork(both, "spec: {a: 2, b: 1}"))
+    #expect(try !isWork(managed(by: ["kube-controller-manager": "b"]), "spec: {b: 1}"))
   }
 
   @Test("does not include the loss of data whose author is unknown")

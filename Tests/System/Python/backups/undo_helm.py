@@ -28,7 +28,8 @@ class Accidents(MirrorCase):
         self.admin = files.client(port)
         self.kubeconfig = f"--kubeconfig={kubeconfig(self.folder / 'kubeconfig', port, files.serving_ca.certificate, files.admin)}"
         process = self.start(
-            PEERS / "kubernetes/bin/kube-apiserver", *files.flags(port, url), "--endpoint-reconciler-type=none", "--etcd-compaction-interval=0")
+            PEERS / "kubernetes/bin/kube-apiserver", *files.flags(port, url), "--endpoint-reconciler-type=none",
+            "--etcd-compaction-interval=0")
         process.wait_until(lambda: self.admin.status("/readyz") == 200, interval=0.5)
         self.start_manager()
 
@@ -103,6 +104,11 @@ class Accidents(MirrorCase):
         self.helm("upgrade", "web", CHART, "--set=image=storefront:bad")
         self.await_image("storefront:bad")
 
+    def scale(self, replicas):
+        must_run(PEERS / "bin/kubectl", self.kubeconfig, f"--cache-dir={self.folder}/cache",
+                 "-n", "shop", "scale", "deployment/web", replicas)
+        self.await_image("storefront:1")
+
     def check_accidents(self):
         self.helm("install", "web", CHART, "--create-namespace")
         self.await_image("storefront:1")
@@ -110,8 +116,18 @@ class Accidents(MirrorCase):
         self.undo(self.remove_all, "-n", "shop", needs_restart=True)
         output = self.undo(lambda: self.helm("upgrade", "web", CHART, "--set=denyAll=true"), needs_restart=False)
         self.assertIn("- networkpolicy.networking.k8s.io/deny-all in shop\n", output)
+        # The second scaling leaves managedFields as they are, and the controller's status follows at once.
+        self.scale("--replicas=2")
+        self.undo(lambda: self.scale("--replicas=3"), needs_restart=False)
+        self.scale("--replicas=1")
+        until(lambda: len(self.pod_images()) == 1, "the scaling", interval=0.2)
         output = self.undo(self.change_image, needs_restart=False)
         self.assertRegex(output, r"\n-.* image: storefront:bad\n")
+
+        # The controller ends the rollout once the good pod is ready.
+        [good] = [pod for pod in self.admin.get(f"{SHOP}/pods")["items"] if pod["spec"]["containers"][0]["image"] == "storefront:1"]
+        ready = {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}
+        self.admin.must("PATCH", f"{SHOP}/pods/{good['metadata']['name']}/status", {"status": ready})
         until(lambda: self.pod_images() == ["storefront:1"], "the end of the bad pod", interval=0.2)
 
     def test_on_keelson(self):
