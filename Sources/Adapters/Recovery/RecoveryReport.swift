@@ -136,3 +136,11 @@ extension RecoveryReport.Object {
       difference: hasDifference ? step.difference : "", deletedBy: step.deletedBy)
   }
 }
+
+extension RecoveryReport.Surroundings {
+  init(_ accident: WiderAccident) {
+    self.init(
+      period: .init(start: accident.start, end: accident.end), namespace: accident.namespace,
+      objects: accident.lostObjects)
+  }
+}

@@ -51,6 +51,12 @@ extension StoreRecovery {
       throw SourceFailure(([problem] + reasons).joined(separator: "\n"))
     }
 
+    // This is only a hint, and a request that confirms a plan has had it.
+    if request.expectedPlan == nil {
+      let accident = try? await search.widerAccident(before: period.start, in: period.history)
+      findings.surroundings = accident.map(RecoveryReport.Surroundings.init)
+    }
+
     var goal = search.goal
     goal.undo?.deletesVolumes = undo.deletesVolumes
     goal.undo?.deletesDependents = request.isForced

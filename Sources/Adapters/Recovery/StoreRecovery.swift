@@ -107,11 +107,7 @@ package struct StoreRecovery {
     let span = revisions.count > 1 ? " at revisions \(revisions[0]) to " : " at revision "
     findings.source += revisions.last.map { "\(span)\($0)" } ?? ""
     findings.source += findings.moment.map { ", written by \($0.time.text)" } ?? ""
-    findings.surroundings = search.widerAccident.map {
-      .init(
-        period: .init(start: $0.start, end: $0.end), namespace: $0.namespace,
-        objects: $0.lostObjects)
-    }
+    findings.surroundings = search.widerAccident.map(RecoveryReport.Surroundings.init)
     return (search.goal, findings)
   }
 

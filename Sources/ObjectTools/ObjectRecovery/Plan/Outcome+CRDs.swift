@@ -35,6 +35,9 @@ extension Outcome {
       if let version = live.storedVersions.first(where: { !past.storedVersions.contains($0) }) {
         return .lacksStoredVersion(version)
       }
+      if let version = live.storedVersions.first(where: { !past.versions.contains($0) }) {
+        return .dropsStoredVersion(version)
+      }
       return live.kind == past.kind && live.scope == past.scope ? nil : .liveCRDHasOtherShape
     }
 

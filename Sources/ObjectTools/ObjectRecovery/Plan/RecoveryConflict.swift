@@ -11,6 +11,7 @@ package enum RecoveryConflict: Hashable, Sendable {
   /// A write outside the selection has followed the selected ones.
   case changedAgain(by: ChangeAuthor?, isDeletion: Bool)
   case holdsData
+  case scalesClaimsAway
 
   // The value.
   case undecodableVolume
@@ -33,6 +34,7 @@ package enum RecoveryConflict: Hashable, Sendable {
   // A CRD.
   case liveCRDHasOtherShape
   case lacksStoredVersion(ByteString)
+  case dropsStoredVersion(ByteString)
   case crdNameIsTaken(ByteString, by: ByteString)
 
   // What controllers would do.
@@ -66,6 +68,9 @@ package enum RecoveryConflict: Hashable, Sendable {
       return
         "\(writer) has \(isDeletion ? "deleted" : "changed") it since; --overwrite undoes that too"
     case .holdsData: return "the live object may hold data; --delete-volumes deletes it"
+    case .scalesClaimsAway:
+      return
+        "it would delete the claims of the replicas that it loses; --delete-volumes allows that"
 
     case .undecodableVolume:
       return
@@ -100,6 +105,8 @@ package enum RecoveryConflict: Hashable, Sendable {
       return "the live CRD has another kind or scope, which its objects need"
     case .lacksStoredVersion(let version):
       return "its status lacks the version \(version), in which objects are stored"
+    case .dropsStoredVersion(let version):
+      return "it would lose the version \(version), in which objects may be stored"
     case .crdNameIsTaken(let name, let holder): return "crd/\(holder) has its name \"\(name)\""
 
     case .ownerIsGone(let owner): return "its owner \(owner) is gone, so it would be collected"

@@ -10,6 +10,7 @@ package enum RecoveryNotice: Hashable, Sendable {
     case collectedBeforeOverwrite(ByteString)
     case deletionBeganEarlier(ByteString)
     case unmatchable([ByteString])
+    case noSelectedWrite(ByteString)
 
     case volumeMayBeErased(ByteString)
     case volumeIsGone(ByteString)
@@ -100,6 +101,7 @@ extension RecoveryNotice.Omission {
       "\(object) was deleted with its replaced owner before it could be overwritten; check its dependents and its data"
     case .deletionBeganEarlier(let object):
       "the deletion of \(object) began before the period; choose an earlier start"
+    case .noSelectedWrite(let object): "\(object) has no change that matches"
     case .unmatchable(let objects):
       "the selection may include \(objects.listed), which cannot be decrypted; give an "
         + "--encryption-provider-config that has the key"

@@ -54,12 +54,9 @@ extension RecoveryPlan {
         return true
       }
 
-      transaction.isBatch = try await !Self.isPlain(transaction, in: store)
       transaction.isEssential = !trial.steps.contains(where: \.isWritten)
-      let outcome: WriteOutcome
-      do throws(StoreFailure) { outcome = try await store.commit(transaction) } catch {
-        if error.isRequestTooLarge { return false }
-        throw error
+      guard let outcome = try await Self.commit(whole: &transaction, to: store) else {
+        return false
       }
       guard case .written(let last) = outcome else { continue }
 
@@ -71,6 +68,20 @@ extension RecoveryPlan {
     }
     // Controllers change some of the objects all the time, and a small transaction gets through.
     return false
+  }
+
+  /// Commits a batch or, on etcd, a plain transaction. Returns nil if neither is possible.
+  private static func commit(
+    whole transaction: inout RecordTransaction, to store: any WritableObjectStore
+  )
+    async throws -> WriteOutcome?
+  {
+    do throws(StoreFailure) { return try await store.commit(transaction) } catch {
+      guard error.isRequestTooLarge else { throw error }
+    }
+    guard try await isPlain(transaction, in: store) else { return nil }
+    transaction.isBatch = false
+    return try await store.commit(transaction)
   }
 
   /// Whether a transaction needs no batch, which etcd lacks.

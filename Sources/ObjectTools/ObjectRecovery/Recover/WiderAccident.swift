@@ -5,7 +5,7 @@ package import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects
 
-/// The deletions around those that `recover` reverses: the run of people's deletions in the same
+/// The deletions around those that a command reverses: the run of people's deletions in the same
 /// namespaces that no other change of theirs interrupts.
 package struct WiderAccident: Sendable {
   /// The revision before the run, and its last one.

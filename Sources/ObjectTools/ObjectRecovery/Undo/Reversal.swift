@@ -57,7 +57,7 @@ struct Reversal: Sendable {
 
     switch write.kind {
     case .finalization: break
-    case .modification where isRoutine: keep(write)
+    case .modification where isRoutine && keep(write): break
     case .creation where isRoutine: holdsControllerObject = true
     // A controller may remove what it has put in the object's place.
     case .deletion where isRoutine && holdsControllerObject: break
@@ -79,11 +79,16 @@ struct Reversal: Sendable {
     }
   }
 
-  private mutating func keep(_ write: PastWrite) {
+  /// Adds a controller's change to the state to return to. Returns false if it does not fit there.
+  private mutating func keep(_ write: PastWrite) -> Bool {
     guard !write.changesOnlyStatus, let old = write.old, let new = write.new,
       let wanted = adjusted ?? earlier?.object, Self.isComparable(wanted, new)
-    else { return }
-    adjusted = Self.merging(PastWrite.content(of: old), PastWrite.content(of: new), into: wanted)
+    else { return true }
+
+    var fits = true
+    adjusted = Self.merging(
+      PastWrite.content(of: old), PastWrite.content(of: new), into: wanted, &fits)
+    return fits
   }
 
   private static func isComparable(_ object: Value, _ other: Value) -> Bool {
@@ -91,16 +96,25 @@ struct Reversal: Sendable {
       && object[path: "metadata", "uid"] == other[path: "metadata", "uid"]
   }
 
-  /// Makes the change from `old` to `new` in `target`, except where an undone write has changed the
-  /// same value.
-  private static func merging(_ old: Value?, _ new: Value?, into target: Value?) -> Value? {
+  /// Makes the change from `old` to `new` in `target`.
+  ///
+  /// A controller that sets a single value has overruled the undone write. A list that both have
+  /// changed cannot be merged, and stays as it is in `target`.
+  private static func merging(_ old: Value?, _ new: Value?, into target: Value?, _ fits: inout Bool)
+    -> Value?
+  {
     if old == new { return target }
-    if old == target { return new }
-    guard [old, new, target].allSatisfy({ $0 == nil || $0?.object != nil }) else { return target }
+    if old == target || new == target { return new }
+    let values = [old, new, target].compactMap(\.self)
+    if values.contains(where: { $0.elements != nil }) {
+      fits = false
+      return target
+    }
+    guard values.allSatisfy({ $0.object != nil }) else { return new }
 
     var result = target ?? .emptyObject
     for name in Set([old, new].flatMap { $0?.object?.members.map(\.name) ?? [] }) {
-      result = result.with(name, merging(old?[name], new?[name], into: target?[name]))
+      result = result.with(name, merging(old?[name], new?[name], into: target?[name], &fits))
     }
     return target == nil && result == .emptyObject ? nil : result
   }

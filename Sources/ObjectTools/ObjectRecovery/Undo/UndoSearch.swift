@@ -66,6 +66,27 @@ package struct UndoSearch {
     }
   }
 
+  /// Returns the series of deletions that the period starts in the middle of, if it does.
+  package func widerAccident(before start: Revision, in history: some RecordHistory) async throws
+    -> WiderAccident?
+  {
+    let deleted = goal.targets.compactMap { target -> (object: PastObject, revision: Revision)? in
+      guard target.reversal?.earlier != nil, target.reversal?.current == nil,
+        let revision = revisions[target.object.key] ?? nil
+      else { return nil }
+      return (target.object, revision)
+    }
+    guard let first = deleted.min(by: { $0.revision < $1.revision }),
+      var accident = try await WiderAccident(
+        around: [first], in: history, compacted: history.reach().oldest, goal.table),
+      accident.start < start
+    else { return nil }
+
+    let written = Set(writes.map(\.key))
+    accident.lost = accident.lost.filter { !written.contains($0.key) }
+    return accident.lost.isEmpty ? nil : accident
+  }
+
   // MARK: Targets
 
   /// A consequence is selected with the request that it follows from, and also for its own sake.
@@ -178,6 +199,11 @@ package struct UndoSearch {
     }
 
     var notices = earlierDeletions().map { RecoveryNotice.omission(.deletionBeganEarlier($0)) }
+    let selectedKeys = Set(writes.filter(isSelected).map(\.key))
+    for object in selection.objects ?? []
+    where !object.name.isEmpty && !selectedKeys.contains(object.key) {
+      notices.append(.omission(.noSelectedWrite(object.title)))
+    }
     if !unmatchable.isEmpty {
       notices.append(.omission(.unmatchable(titles(of: unmatchable))))
     }

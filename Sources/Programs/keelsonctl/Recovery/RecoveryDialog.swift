@@ -7,8 +7,26 @@ struct RecoveryDialog {
   let isUndo: Bool
   let isDryRun: Bool
   let asks: Bool
+  /// Whether the period is given as durations before now.
+  let hasMovingPeriod: Bool
 
   func confirm(_ plan: RecoveryReport, execute: () async throws -> RecoveryReport) async throws {
+    var isComplete = false
+    defer {
+      // After a wait, the same words would select only the end of an accident.
+      if !isComplete, hasMovingPeriod, let period = plan.period {
+        Output.writeError(
+          "note: the period moves with the clock. To run the command again, use:\n"
+            + "  \(UndoCommandLine(repeating: period))\n")
+      }
+    }
+    try await run(plan, execute)
+    isComplete = !isDryRun
+  }
+
+  private func run(_ plan: RecoveryReport, _ execute: () async throws -> RecoveryReport)
+    async throws
+  {
     show(plan)
     if let refusal = plan.refusal { throw Failure(.error, refusal) }
 

@@ -32,7 +32,12 @@ struct RecoveryRun {
     request.timeline = try archive.timelineID()
     request.usesBackups = fromBackups
 
-    let dialog = RecoveryDialog(isUndo: request.undo != nil, isDryRun: dryRun, asks: !yes)
+    // Every time has a colon, and no duration does.
+    let isMoving = [request.moment, request.undo?.until].contains {
+      if case .time(_, let text) = $0 { !text.contains(":") } else { false }
+    }
+    let dialog = RecoveryDialog(
+      isUndo: request.undo != nil, isDryRun: dryRun, asks: !yes, hasMovingPeriod: isMoving)
     if let client = try server.client(global) {
       try await run(request, selecting, dialog, in: APISource(client))
     } else {

@@ -16,22 +16,47 @@ struct UndoCommandLine: CustomStringConvertible {
 
   /// - Parameter readsBackups: whether the period is in the backups that this process has read, if any.
   init(_ period: RecoveryReport.Period, in namespace: ByteString?, readsBackups: Bool) {
-    words = Plugin.flags == nil ? ["keelsonctl", "kube", "undo"] : ["kubectl", "keelson", "undo"]
+    words = Self.program + (Plugin.flags == nil ? ["kube", "undo"] : ["undo"])
     words += ["--revision", "\(period.start)", "--until-revision", "\(period.end)"]
     words += namespace.map { ["-n", String($0)] } ?? []
 
-    var rest = CommandLine.arguments.dropFirst().prefix { $0 != "--" }
-    while let argument = rest.popFirst() {
-      guard let (name, attached) = Self.flag(argument) else { continue }
-      let isKept =
-        Self.storeFlags.contains(name) || readsBackups && Self.backupFlags.contains(name)
+    words += Self.arguments().filter { argument in
+      guard let name = argument.flag else { return false }
+      return Self.storeFlags.contains(name) || readsBackups && Self.backupFlags.contains(name)
         || FlagTable.isGlobal("--" + name) || KubectlFlags.names.contains(name)
-      guard isKept else { continue }
+    }.map(\.text)
+  }
 
-      let takesValue = !FlagTable.isSwitch(name) && !name.hasPrefix("no-")
-      let value = attached ?? (takesValue ? rest.popFirst() : nil)
-      words.append("--" + name + (value.map { "=" + Self.withoutSecret($0, of: name) } ?? ""))
+  /// This process's own command, with revisions in place of its times.
+  init(repeating period: RecoveryReport.Period) {
+    words = Self.program
+    for argument in Self.arguments() {
+      switch argument.flag {
+      case "since": words.append("--revision=\(period.start)")
+      case "until": words.append("--until-revision=\(period.end)")
+      default: words.append(argument.text)
+      }
     }
+  }
+
+  private static var program: [String] {
+    Plugin.flags == nil ? ["keelsonctl"] : ["kubectl", "keelson"]
+  }
+
+  /// Returns this process's arguments without secrets. A long flag and its value become one.
+  private static func arguments() -> [(flag: String?, text: String)] {
+    var result: [(flag: String?, text: String)] = []
+    var rest = CommandLine.arguments.dropFirst()
+    while let argument = rest.popFirst() {
+      guard let (name, attached) = flag(argument) else {
+        result.append((nil, argument))
+        continue
+      }
+      let takesValue = !name.isEmpty && !FlagTable.isSwitch(name) && !name.hasPrefix("no-")
+      let value = attached ?? (takesValue ? rest.popFirst() : nil)
+      result.append((name, "--" + name + (value.map { "=" + withoutSecret($0, of: name) } ?? "")))
+    }
+    return result
   }
 
   /// Returns the long name of a flag, and the value after its equals sign.

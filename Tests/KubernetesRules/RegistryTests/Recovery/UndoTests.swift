@@ -53,7 +53,8 @@ struct UndoTests {
   }
 
   @Test(
-    "writes one transaction, unless the store is too small for it", arguments: [nil, 2] as [Int?])
+    "writes one transaction, unless the store is too small for it",
+    arguments: [nil, 128, 2] as [Int?])
   func atomicity(operationsMax: Int?) async throws {
     let changed = try create("ConfigMap", "changed", "data: {k: old}")
     let deleted = try create("ConfigMap", "deleted")
@@ -66,7 +67,7 @@ struct UndoTests {
     var plan = try await store.plan(after: start, ann)
     try await store.execute(&plan)
     #expect(plan.lines == ["~ configmap/changed", "- configmap/created", "+ configmap/deleted"])
-    #expect(store.commitCount == (operationsMax == nil ? 1 : 3))
+    #expect(store.commitCount == (operationsMax == 2 ? 3 : 1))
   }
 
   @Test("keeps a write that comes between its plan and its commit", arguments: [false, true])
@@ -124,6 +125,55 @@ struct UndoTests {
     let forced = try await store.plan(after: start, ann) { $0.undo?.deletesDependents = true }
     #expect(forced.lines == ["- namespace/shop"])
     #expect(forced.notices == [.alsoDeletes(notes)])
+  }
+
+  @Test("scales no StatefulSet down that then deletes claims, without the same flag")
+  func scaling() async throws {
+    let set = try store.act(as: "admin") {
+      try $0.create(
+        """
+        {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {replicas: 1,
+         persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}, selector: {matchLabels: {a: b}},
+         template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}},
+         volumeClaimTemplates: [{metadata: {name: d},
+           spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]}}
+        """)
+    }
+    let start = store.revision
+    try store.act(as: "ann") { try $0.patch(set, #"{"spec": {"replicas": 3}}"#) }
+    #expect(try await store.plan(after: start, ann).conflicts == [.scalesClaimsAway])
+    #expect(
+      try await store.plan(after: start, ann) { $0.undo?.deletesVolumes = true }.conflicts == [])
+  }
+
+  @Test("takes no version from a CRD in which objects may be stored")
+  func storedVersions() async throws {
+    let crd = try store.act(as: "admin") { try $0.create(DeletionModel.crd("Part").jsonText) }
+    let start = store.revision
+    let old = crd.list("spec", "versions").map { $0.with("storage", false) }
+    let versions = Value.array(old + [old[0].with("name", "v9").with("storage", true)])
+    try store.act(as: "ann") {
+      try $0.patch(crd, #"{"spec": {"versions": \#(versions.jsonText)}}"#)
+    }
+    #expect(try await store.plan(after: start, ann).conflicts == [.dropsStoredVersion("v9")])
+  }
+
+  @Test("does not drop an operator's change of the same list")
+  func operators() async throws {
+    let owner = ControlledCluster.reference(to: try create("ConfigMap", "owner")).with(
+      "controller", true)
+    let account = try create(
+      "ServiceAccount", "robot, ownerReferences: [\(owner.jsonText)]",
+      "imagePullSecrets: [{name: eve}]")
+    let start = store.revision
+    let lists: [(ByteString, ByteString)] = [
+      ("ann", #"[{"name": "eve"}, {"name": "oops"}]"#),
+      ("system:serviceaccount:a:operator", #"[{"name": "oops"}]"#),
+    ]
+    for (user, list) in lists {
+      try store.act(as: user) { try $0.patch(account, #"{"imagePullSecrets": \#(list)}"#) }
+    }
+    #expect(try await store.plan(after: start, ann).lines == ["! serviceaccount/robot"])
   }
 
   @Test("gives a Service its address back from the one that took it")
@@ -221,6 +271,11 @@ struct UndoTests {
     #expect(accident.lostObjects == "configmap/first")
     #expect(accident.start == start)
     #expect(accident.namespace == "shop")
+
+    // The same holds for an undo whose period starts too late.
+    let log = try await WriteLog(after: start.next, of: store)
+    let late = UndoSearch(WriteSelection(), in: log, served: .kubernetes)
+    #expect(try await late.widerAccident(before: start.next, in: store)?.start == start)
   }
 }
 
@@ -237,7 +292,7 @@ struct ReversalTests {
       kind: Deployment
       metadata:
         {name: web, namespace: shop, uid: u, generation: \(generation), managedFields: [
-          {manager: \(manager), operation: Update, time: "2027-01-01T00:00:0\(generation)Z"}]}
+          {manager: \(manager), operation: Update, fieldsV1: {"f:spec": {"f:replicas": {}}}}]}
       spec: {replicas: \(replicas), template: {spec: {containers: [{name: c, image: \(image)}]}}}
       status: {observedGeneration: \(generation)}
       """)

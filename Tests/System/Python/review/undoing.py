@@ -27,7 +27,8 @@ class Undoing(Case):
     def state(self):
         items = [item for plural in ("configmaps", "services") for item in self.cluster.get(core(plural))["items"]]
         names = {"changed", "deleted", "created"}
-        return {item["metadata"]["name"]: (item["metadata"]["uid"], item.get("data")) for item in items if item["metadata"]["name"] in names}
+        states = {item["metadata"]["name"]: (item["metadata"]["uid"], item.get("data")) for item in items}
+        return {name: state for name, state in states.items() if name in names}
 
     def revision(self):
         return f"--revision={self.cluster.get(core('configmaps'))['metadata']['resourceVersion']}"
@@ -62,7 +63,8 @@ class Undoing(Case):
             self.assertEqual(self.state(), broken)
 
             output = self.undo(*command, "--yes")
-            self.assertRegex(output, r"(?s)~ configmap/changed in default\n.*-  k: bad\n\+  k: good\n.*\+ configmap/deleted in default\n- service/created")
+            self.assertRegex(output, r"(?s)~ configmap/changed in default\n.*-  k: bad\n\+  k: good\n")
+            self.assertIn("+ configmap/deleted in default\n- service/created in default\n", output)
             self.assertEqual(self.state(), self.before)
             self.assertIn("0 objects recovered, 0 changed back, 0 deleted, 2 already as before", self.undo(*command, "--yes"))
 
@@ -97,14 +99,18 @@ class Undoing(Case):
         self.assertIn("has no change by people or their tools that matches", self.undo(start, "--author=an", "--yes", code=1))
         self.assertIn("is empty", self.undo(start, "-l", " ", "--yes", self.api, code=1))
         self.assertIn("ends before it starts", self.undo(start, "--until-revision=2", "--yes", code=1))
-        self.assertIn('cannot recover resource "history"', self.undo(start, "--yes", f"--kubeconfig={self.cluster.config_of('eve')}", code=1))
+        as_eve = f"--kubeconfig={self.cluster.config_of('eve')}"
+        self.assertIn('cannot recover resource "history"', self.undo(start, "--yes", as_eve, code=1))
         request = {"objects": [{"resource": "*"}], "at": "2", "undo": {"autor": "ann"}}
         self.assertEqual(self.cluster.status("/apis/keelson.dev/v1/recover", "POST", request), 400)
         self.assertEqual(self.state(), broken)
 
         # The store is younger than either period. The second is a time of day in another zone.
         self.assertIn("1 changed back", self.undo(start, "configmap/changed", "--dry-run"))
-        self.assertIn("- service/created", self.undo("--since=1h", "--author=ann", "--dry-run"))
+        self.assertIn("configmap/chnged has no change", self.undo(start, "configmap/changed", "configmap/chnged", "--dry-run", code=1))
+        preview = self.undo("--since", "1h", "--author=ann", "--dry-run")
+        self.assertIn("- service/created", preview)
+        self.assertRegex(preview, r"moves with the clock.*\n  keelsonctl kube undo --revision=\d+ --author=ann --dry-run\n")
         zone = f"TEST{datetime.now(UTC).hour - 12:+}"
         local = run(PROGRAMS / "keelsonctl", "kube", "undo", "--since=11:00", "services", "--dry-run", self.api, environment={"TZ": zone})
         self.assertIn("- service/created", local.stdout)
@@ -117,7 +123,8 @@ class Undoing(Case):
         start = self.revision()
         self.ann.create(core("configmaps"), named("created"))
         rules = [{"apiGroups": ["*"], "apiVersions": ["*"], "operations": ["*"], "resources": ["*"]}]
-        self.ann.create(f"{POLICIES}ies", named("no", spec={"matchConstraints": {"resourceRules": rules}, "validations": [{"expression": "false"}]}))
+        spec = {"matchConstraints": {"resourceRules": rules}, "validations": [{"expression": "false"}]}
+        self.ann.create(f"{POLICIES}ies", named("no", spec=spec))
         self.ann.create(f"{POLICIES}ybindings", named("no", spec={"policyName": "no", "validationActions": ["Deny"]}))
         until(lambda: self.ann.status(core("configmaps/created?dryRun=All"), "DELETE") == 422, "the policy")
 
@@ -154,7 +161,8 @@ class Undoing(Case):
     def test_recover_returns_a_release_record_from_before_its_uninstallation(self):
         self.start_member()
         record = core("secrets/sh.helm.release.v1.web.v1")
-        self.ann.create(core("secrets"), {"metadata": {"name": "sh.helm.release.v1.web.v1", "labels": {"owner": "helm", "status": "deployed"}}})
+        labels = {"owner": "helm", "status": "deployed"}
+        self.ann.create(core("secrets"), {"metadata": {"name": "sh.helm.release.v1.web.v1", "labels": labels}})
         self.ann.must("PATCH", record, {"metadata": {"labels": {"status": "uninstalling"}}})
         self.ann.must("DELETE", core("configmaps/deleted"))
         self.ann.must("DELETE", record)
