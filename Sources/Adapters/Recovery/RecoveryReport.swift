@@ -19,6 +19,7 @@ package struct RecoveryReport: Sendable {
   package struct Surroundings: Sendable {
     package let period: Period
     package let namespace: ByteString?
+    package let author: ByteString?
     /// The first names of the other objects.
     package let objects: ByteString
   }
@@ -84,7 +85,8 @@ extension RecoveryReport {
     written = Period(response["written"])
     if let around = response["surroundings"], let period = Period(around["period"]) {
       surroundings = Surroundings(
-        period: period, namespace: around["namespace"]?.string, objects: around.string("objects"))
+        period: period, namespace: around["namespace"]?.string, author: around["author"]?.string,
+        objects: around.string("objects"))
     }
   }
 
@@ -98,7 +100,8 @@ extension RecoveryReport {
     }
     let around = surroundings.map {
       Value.object(["objects": .string($0.objects), "period": $0.period.value])
-        .with("namespace", $0.namespace.map(Value.string))
+        .with("namespace", $0.namespace.map(Value.string)).with(
+          "author", $0.author.map(Value.string))
     }
     return Value.object([
       "notes": texts(notes), "objects": .array(items), "omissions": texts(omissions),
@@ -141,6 +144,6 @@ extension RecoveryReport.Surroundings {
   init(_ accident: WiderAccident) {
     self.init(
       period: .init(start: accident.start, end: accident.end), namespace: accident.namespace,
-      objects: accident.lostObjects)
+      author: accident.author, objects: accident.lostObjects)
   }
 }

@@ -17,6 +17,15 @@ package struct PastWrite: Sendable {
     case finalization
   }
 
+  /// The cases are in the order of their certainty that no person is behind a write.
+  package enum Writer: Comparable, Sendable {
+    /// A person, or a tool of theirs such as Helm or Flux.
+    case person
+    /// It is what a controller would do, but a person can leave the same traces.
+    case presumedController
+    case controller
+  }
+
   package let type: ResourceType
   package let old: Value?
   package let new: Value?
@@ -45,27 +54,21 @@ package struct PastWrite: Sendable {
     return Self.content(of: old) == Self.content(of: new)
   }
 
-  /// Whether a controller has made the write, and no person or tool of theirs, such as Helm or Flux.
-  package var isControllerWork: Bool {
-    let kind = kind
-    guard let object = new ?? old, !type.isEvent, !type.isA(.leases) else { return true }
+  package var isControllerWork: Bool { writer != .person }
+
+  package var writer: Writer {
+    guard let object = new ?? old, !type.isEvent, !type.isA(.leases) else { return .controller }
     if let author {
-      if ClientName.isControlPlane(author) { return true }
-      if ClientName.isHuman(author) { return isSideEffect }
+      if ClientName.isControlPlane(author) { return .controller }
+      if ClientName.isHuman(author) { return isSideEffect ? .controller : .person }
     }
 
     switch kind {
-    case .finalization: return true
-    case .modification:
-      if changesOnlyStatus { return true }
-      if changesOnlyFieldsOfControllers { return true }
-      if renewedEntries.contains(where: Self.isInteractive) { return false }
-      return changesOnlyLifetime
-        || hasController(object) && !changedEntries.contains(where: Self.isInteractive)
-
+    case .finalization: return .controller
+    case .modification: return writer(ofChangeTo: object)
     // No controller brings these back, so their loss must not pass for routine.
-    case .deletion where holdsDataOrIdentity(object): return false
-    case .creation, .deletion: return isMadeByController(object)
+    case .deletion where holdsDataOrIdentity(object): return .person
+    case .creation, .deletion: return isMadeByController(object) ? .controller : .person
     }
   }
 
@@ -101,28 +104,34 @@ package struct PastWrite: Sendable {
       || type.isA(.resourceQuotas) && changesOnlyStatus
   }
 
-  /// Whether each changed field belongs to controllers alone. Unlike the times in `managedFields`,
-  /// this also holds for several writes that are seen as one.
-  private var changesOnlyFieldsOfControllers: Bool {
-    guard let old, let new else { return false }
-    return Self.isOwnedByControllers(
-      from: Self.content(of: old), to: Self.content(of: new), FieldOwners(of: old),
-      FieldOwners(of: new))
+  private func writer(ofChangeTo object: Value) -> Writer {
+    guard let old, !changesOnlyStatus else { return .controller }
+    let byFields = Self.writer(
+      from: Self.content(of: old), to: Self.content(of: object), FieldOwners(of: old),
+      FieldOwners(of: object))
+    if byFields != .person { return byFields }
+
+    if renewedEntries.contains(where: Self.isInteractive) { return .person }
+    if changesOnlyLifetime { return .controller }
+    let isOperated = hasController(object) && !changedEntries.contains(where: Self.isInteractive)
+    return isOperated ? .presumedController : .person
   }
 
-  private static func isOwnedByControllers(
+  /// Judges by the owners of the changed fields. Unlike the times in `managedFields`, that also holds
+  /// for several writes that are seen as one.
+  private static func writer(
     from old: Value?, to new: Value?, _ before: FieldOwners, _ after: FieldOwners
-  ) -> Bool {
-    if old == new { return true }
-    // A field that is removed has no owner any more.
+  ) -> Writer {
+    if old == new { return .controller }
     let owners = new == nil ? before : after
-    if owners.areControllersOfWholeValue { return true }
-
     let names = Set([old, new].flatMap { $0?.object?.members.map(\.name) ?? [] })
-    guard !names.isEmpty else { return owners.areControllers }
-    return names.allSatisfy {
-      isOwnedByControllers(from: old?[$0], to: new?[$0], before[$0], after[$0])
+    if names.isEmpty || owners.haveWholeValue {
+      // Anyone can remove a field, and leaves no trace of it.
+      return new == nil && owners.writer == .controller ? .presumedController : owners.writer
     }
+
+    let writers = names.map { writer(from: old?[$0], to: new?[$0], before[$0], after[$0]) }
+    return writers.min() ?? .person
   }
 
   /// Whether only finalizers and owner references change.
@@ -157,7 +166,11 @@ package struct PastWrite: Sendable {
     let creators = object.list("metadata", "managedFields").filter { $0["subresource"] == nil }
     let isProvisioned =
       object[path: "metadata", "annotations", "pv.kubernetes.io/provisioned-by"] != nil
-    return hasController(object) || RuntimeState.isAutomatic(object, type)
+    // Keelson installs the kinds of its jobs, and creates their default objects.
+    let isKeelsons =
+      object[path: "metadata", "annotations", "keelson.dev/manifest"] != nil
+      || type.group == "keelson.dev" && creators.isEmpty
+    return isKeelsons || hasController(object) || RuntimeState.isAutomatic(object, type)
       || type.isVolume && isProvisioned
       || !creators.isEmpty && creators.allSatisfy(Self.isOfController)
   }
@@ -170,32 +183,5 @@ package struct PastWrite: Sendable {
     }
     let others: [ResourceType] = [.secrets, .configMaps, .serviceAccounts, .services]
     return type.holdsData || others.contains(where: type.isA)
-  }
-}
-
-/// The entries of `managedFields` that have one field, each with what it has below that field.
-private struct FieldOwners {
-  private var entries: [(isController: Bool, fields: Value)] = []
-
-  init(of object: Value) {
-    entries = object.list("metadata", "managedFields").compactMap { entry in
-      guard let fields = entry["fieldsV1"], fields != .emptyObject else { return nil }
-      return (PastWrite.isOfController(entry), fields)
-    }
-  }
-
-  subscript(name: ByteString) -> FieldOwners {
-    var inner = self
-    inner.entries = entries.compactMap { entry in
-      entry.fields["f:" + name].map { (entry.isController, $0) }
-    }
-    return inner
-  }
-
-  var areControllers: Bool { !entries.isEmpty && entries.allSatisfy(\.isController) }
-
-  /// The same for an atomic value, such as a reference, whose members are not listed.
-  var areControllersOfWholeValue: Bool {
-    areControllers && entries.allSatisfy { $0.fields == .emptyObject }
   }
 }

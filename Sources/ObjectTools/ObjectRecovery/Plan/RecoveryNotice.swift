@@ -39,6 +39,8 @@ package enum RecoveryNotice: Hashable, Sendable {
   case applySetKeepsVersions(ByteString)
   case unselectedObjects([ByteString])
   case writesWithoutAuthor(count: Int)
+  case presumedControllerWrites([ByteString])
+  case interleavedWrites(ClosedRange<Revision>)
 
   package var isOmission: Bool { if case .omission = self { true } else { false } }
 
@@ -80,6 +82,13 @@ package enum RecoveryNotice: Hashable, Sendable {
         + "apply together with its version, use rollback"
     case .unselectedObjects(let objects):
       "the selection leaves out other changes of this period: \(objects.listed)"
+    case .presumedControllerWrites(let objects):
+      "changes of \(objects.listed) look like a controller's, and are left. To undo them, name "
+        + "their objects, as in configmap/NAME"
+    case .interleavedWrites(let revisions):
+      "this took several transactions, from revision \(revisions.lowerBound) to "
+        + "\(revisions.upperBound), and others wrote in between. To reverse it, undo that period "
+        + "for its objects only"
     case .writesWithoutAuthor(let count):
       "--author cannot select the changes of \(count) \(count == 1 ? "object" : "objects"), because "
         + "their user is not recorded. Behind a kube-apiserver and in a mirror, no user is"

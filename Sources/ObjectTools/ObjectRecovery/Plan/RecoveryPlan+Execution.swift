@@ -36,6 +36,7 @@ extension RecoveryPlan {
     let isDone = isUndo ? try await executeAtOnce(run) : false
     if !isDone {
       try await executeInOrder(run)
+      noteInterleaving()
     }
     await recoverVersions(in: store)
   }
@@ -132,6 +133,16 @@ extension RecoveryPlan {
       steps[index].isCommitted = steps[index].changesStore
     }
     writtenRevisions = (writtenRevisions?.lowerBound ?? revision)...revision
+    commitCount += 1
+  }
+
+  /// An undo of a range with other clients' revisions would reverse their writes too.
+  private mutating func noteInterleaving() {
+    guard isUndo, let range = writtenRevisions,
+      range.upperBound.rawValue - range.lowerBound.rawValue >= commitCount
+    else { return }
+    writtenRevisions = nil
+    add([.interleavedWrites(range)])
   }
 
   /// Returns nil if nothing is left to write.

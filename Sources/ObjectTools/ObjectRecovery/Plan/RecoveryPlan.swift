@@ -12,8 +12,10 @@ package struct RecoveryPlan: Sendable {
   /// controllers take for a deletion. The plan must not run without the user's consent.
   package private(set) var losses: [ByteString] = []
   package let ownership: RevivedOwnership
-  /// The revisions from the first write to the last, once the plan has run.
+  /// The revisions from the first write to the last, once the plan has run. For an undo, they have
+  /// no other writes.
   package internal(set) var writtenRevisions: ClosedRange<Revision>?
+  var commitCount: Int64 = 0
   let order: WriteOrder
   let overwrites: Bool
   package let isUndo: Bool

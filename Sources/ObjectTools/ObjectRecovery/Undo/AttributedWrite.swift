@@ -18,6 +18,8 @@ struct AttributedWrite {
   enum Cause {
     case person(Request)
     case controller
+    /// It is undone only if the selection names its object or its author.
+    case presumedController(Request)
     /// It follows from the deletion of an object, which began before the log.
     case earlierDeletion(of: Bytes)
   }
@@ -98,7 +100,11 @@ private struct Replay {
     let request = AttributedWrite.Request(
       key: key, revision: entry.record.modRevision, author: entry.author, index: writes.count)
     var cause: AttributedWrite.Cause =
-      change.isControllerWork || change.changesOnlyStatus ? .controller : .person(request)
+      switch change.changesOnlyStatus ? .controller : change.writer {
+      case .person: .person(request)
+      case .presumedController: .presumedController(request)
+      case .controller: .controller
+      }
 
     switch change.kind {
     case .deletion:

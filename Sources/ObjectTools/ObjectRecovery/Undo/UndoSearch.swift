@@ -91,9 +91,18 @@ package struct UndoSearch {
 
   /// A consequence is selected with the request that it follows from, and also for its own sake.
   private func isSelected(_ write: AttributedWrite) -> Bool {
-    guard let request = write.request, selection.includes(request.revision),
-      selection.includes(request.author)
-    else { return false }
+    switch write.cause {
+    case .person(let request): matches(write, request)
+    case .presumedController(let request):
+      selection.singlesOut(write.key) && matches(write, request)
+    case .controller, .earlierDeletion: false
+    }
+  }
+
+  private func matches(_ write: AttributedWrite, _ request: AttributedWrite.Request) -> Bool {
+    guard selection.includes(request.revision), selection.includes(request.author) else {
+      return false
+    }
     return selection.includesObject(of: write.change)
       || selection.includesObject(of: writes[request.index].change)
   }
@@ -148,8 +157,8 @@ package struct UndoSearch {
 
     // A Job would run again. A claim that a pod owns is its scratch space.
     let owners = object.list("metadata", "ownerReferences")
-    return !owners.isEmpty
-      && (change.type.qualifiedName == "jobs.batch" || owners.allSatisfy { $0["kind"] == "Pod" })
+    let isOfPods = owners.allSatisfy { $0.string("kind") == ResourceType.pods.kind }
+    return !owners.isEmpty && (change.type.qualifiedName == "jobs.batch" || isOfPods)
   }
 
   private mutating func noteControllerObject(_ trail: [AttributedWrite]) {
@@ -206,6 +215,13 @@ package struct UndoSearch {
     }
     if !unmatchable.isEmpty {
       notices.append(.omission(.unmatchable(titles(of: unmatchable))))
+    }
+    let presumed = writes.filter { write in
+      guard case .presumedController(let request) = write.cause else { return false }
+      return matches(write, request) && !isSelected(write) && !isLeftToControllers([write])
+    }
+    if !presumed.isEmpty {
+      notices.append(.presumedControllerWrites(titles(of: presumed)))
     }
     if !anonymous.isEmpty {
       notices.append(.writesWithoutAuthor(count: Set(anonymous.map(\.key)).count))

@@ -27,6 +27,11 @@ package struct WriteSelection: Sendable {
     author.map { writer?.involves($0) == true } ?? true
   }
 
+  /// Whether the user has named the object of a write or its author, and so need not be guessed at.
+  func singlesOut(_ key: Bytes) -> Bool {
+    author != nil || objects?.contains { !$0.name.isEmpty && $0.key == key } == true
+  }
+
   /// Whether the object matches before the write or after it.
   func includesObject(of write: PastWrite) -> Bool {
     includesPlace(of: write)

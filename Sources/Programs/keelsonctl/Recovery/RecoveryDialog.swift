@@ -1,23 +1,24 @@
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
+internal import KeelsonStoredObjects
 
 /// Shows the plan of `recover` or `undo`, asks, and shows what has turned out otherwise.
 struct RecoveryDialog {
   let isUndo: Bool
   let isDryRun: Bool
   let asks: Bool
-  /// Whether the period is given as durations before now.
-  let hasMovingPeriod: Bool
+  /// When the command was given, if its period would be another one later.
+  let movingPeriodEnd: PastMoment?
 
   func confirm(_ plan: RecoveryReport, execute: () async throws -> RecoveryReport) async throws {
     var isComplete = false
     defer {
-      // After a wait, the same words would select only the end of an accident.
-      if !isComplete, hasMovingPeriod, let period = plan.period {
+      // After a wait, the same words would miss the start of an accident, and select others' writes.
+      if !isComplete, let now = movingPeriodEnd, let period = plan.period {
         Output.writeError(
           "note: the period moves with the clock. To run the command again, use:\n"
-            + "  \(UndoCommandLine(repeating: period))\n")
+            + "  \(UndoCommandLine(repeating: period, at: now))\n")
       }
     }
     try await run(plan, execute)
@@ -75,10 +76,10 @@ struct RecoveryDialog {
     show(omissions: plan.omissions, notes: plan.notes)
 
     guard let around = plan.surroundings else { return }
-    let command = UndoCommandLine(around.period, in: around.namespace, readsBackups: true)
+    let command = UndoCommandLine(around)
     Output.writeError(
       "note: \(TerminalText.printable(around.objects)) went in the same series of deletions."
-        + " To bring back all of it:\n  \(command)\n")
+        + " If that was part of the accident, use:\n  \(command)\n")
   }
 
   private func showWarnings(_ warnings: [ByteString]) {
@@ -116,7 +117,7 @@ struct RecoveryDialog {
     Output.write(summary(of: report) + "\n")
     if isUndo, let written = report.written {
       Output.write(
-        "To reverse this undo: \(UndoCommandLine(written, in: nil, readsBackups: false))\n")
+        "To reverse this undo: \(UndoCommandLine(reversing: written))\n")
     }
 
     let conflicts = report.objects.count { $0.action == .conflict }

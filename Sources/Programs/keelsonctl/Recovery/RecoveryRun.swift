@@ -32,17 +32,24 @@ struct RecoveryRun {
     request.timeline = try archive.timelineID()
     request.usesBackups = fromBackups
 
-    // Every time has a colon, and no duration does.
-    let isMoving = [request.moment, request.undo?.until].contains {
-      if case .time(_, let text) = $0 { !text.contains(":") } else { false }
-    }
+    let now = try PastMoment(at: "0s")
     let dialog = RecoveryDialog(
-      isUndo: request.undo != nil, isDryRun: dryRun, asks: !yes, hasMovingPeriod: isMoving)
+      isUndo: request.undo != nil, isDryRun: dryRun, asks: !yes,
+      movingPeriodEnd: Self.hasMovingPeriod(request) ? now : nil)
     if let client = try server.client(global) {
       try await run(request, selecting, dialog, in: APISource(client))
     } else {
       try await runThroughEtcd(request, selecting, dialog)
     }
+  }
+
+  private static func hasMovingPeriod(_ request: RecoveryRequest) -> Bool {
+    guard let undo = request.undo else { return false }
+    // Every time has a colon, and no duration does.
+    return undo.until == nil
+      || [request.moment, undo.until].contains {
+        if case .time(_, let text) = $0 { !text.contains(":") } else { false }
+      }
   }
 
   private func run(

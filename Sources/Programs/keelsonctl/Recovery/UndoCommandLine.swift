@@ -1,6 +1,7 @@
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
+internal import KeelsonStoredObjects
 
 /// The command that undoes a period, in the store that this process was told to use.
 struct UndoCommandLine: CustomStringConvertible {
@@ -14,11 +15,22 @@ struct UndoCommandLine: CustomStringConvertible {
   ]
   private static let secretFlags: Set<String> = ["password", "token"]
 
-  /// - Parameter readsBackups: whether the period is in the backups that this process has read, if any.
-  init(_ period: RecoveryReport.Period, in namespace: ByteString?, readsBackups: Bool) {
+  /// Undoes the deletions around a recovery, from the source that this process has read.
+  init(_ around: RecoveryReport.Surroundings) {
+    let namespace = around.namespace.map { ["-n", String($0)] } ?? []
+    let author = around.author.map { ["--author=\($0)"] } ?? []
+    self.init(around.period, selecting: namespace + author, readsBackups: true)
+  }
+
+  /// Undoes the writes of this process.
+  init(reversing period: RecoveryReport.Period) {
+    self.init(period, selecting: [], readsBackups: false)
+  }
+
+  private init(_ period: RecoveryReport.Period, selecting selection: [String], readsBackups: Bool) {
     words = Self.program + (Plugin.flags == nil ? ["kube", "undo"] : ["undo"])
     words += ["--revision", "\(period.start)", "--until-revision", "\(period.end)"]
-    words += namespace.map { ["-n", String($0)] } ?? []
+    words += selection
 
     words += Self.arguments().filter { argument in
       guard let name = argument.flag else { return false }
@@ -27,16 +39,19 @@ struct UndoCommandLine: CustomStringConvertible {
     }.map(\.text)
   }
 
-  /// This process's own command, with revisions in place of its times.
-  init(repeating period: RecoveryReport.Period) {
-    words = Self.program
-    for argument in Self.arguments() {
-      switch argument.flag {
-      case "since": words.append("--revision=\(period.start)")
-      case "until": words.append("--until-revision=\(period.end)")
-      default: words.append(argument.text)
-      }
-    }
+  /// This process's own command, for a period that no longer moves.
+  /// - Parameter now: the time at which the command was given.
+  init(repeating period: RecoveryReport.Period, at now: PastMoment) {
+    let arguments = Self.arguments()
+    let flags = Set(arguments.compactMap(\.flag))
+    // The newest writes have no revision in the backups yet.
+    let isOpen = flags.isDisjoint(with: ["until", "until-revision"])
+    let needsTime = isOpen && !flags.isDisjoint(with: ["target", "from-backups"])
+
+    let periodFlags: Set<String?> = ["since", "revision", "until", "until-revision"]
+    words = Self.program + arguments.filter { !periodFlags.contains($0.flag) }.map(\.text)
+    words.append("--revision=\(period.start)")
+    words.append(needsTime ? "--until=\(now.parameter)" : "--until-revision=\(period.end)")
   }
 
   private static var program: [String] {

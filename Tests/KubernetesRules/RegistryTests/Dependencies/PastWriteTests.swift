@@ -66,6 +66,21 @@ struct PastWriteTests {
     #expect(try !isWork(managed(by: ["kube-controller-manager": "b"]), "spec: {b: 1}"))
   }
 
+  @Test("is only presumed where a person would leave the same traces")
+  func presumptions() throws {
+    func writer(_ old: Value, _ new: Value) -> PastWrite.Writer {
+      PastWrite(.builtIn("deployments"), from: old, to: new, by: nil).writer
+    }
+    let plain = try object("", "spec: {}")
+    let bound = try object(managed(by: ["kube-controller-manager": "a"]), "spec: {a: 1}")
+    let scale =
+      "managedFields: [{manager: script, subresource: scale, fieldsV1: {'f:spec': {'f:a': {}}}}]"
+    #expect(writer(plain, bound) == .controller)
+    #expect(writer(bound, plain) == .presumedController)
+    #expect(writer(plain, try object(scale, "spec: {a: 1}")) == .presumedController)
+    #expect(writer(try object(owned, "data: {k: v}"), try object(owned)) == .presumedController)
+  }
+
   @Test("does not include the loss of data whose author is unknown")
   func data() throws {
     let made = try object(owned)

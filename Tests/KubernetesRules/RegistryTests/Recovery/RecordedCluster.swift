@@ -91,7 +91,8 @@ final class RecordedCluster: WritableObjectStore, RecordHistory, @unchecked Send
       failure.isRequestTooLarge = true
       throw failure
     }
-    do { try beforeCommit.take()?() } catch {
+    let concurrentWrite = beforeCommit.take()
+    do { try concurrentWrite?() } catch {
       throw StoreFailure("\(String(describing: error))", isFinal: true)
     }
 

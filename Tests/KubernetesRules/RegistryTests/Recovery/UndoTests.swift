@@ -1,5 +1,6 @@
 import KeelsonDependencies
 import KeelsonPrimitives
+import KeelsonStoredObjects
 import KeelsonTestSupport
 import Testing
 
@@ -176,6 +177,39 @@ struct UndoTests {
     #expect(try await store.plan(after: start, ann).lines == ["! serviceaccount/robot"])
   }
 
+  @Test("names a change that it only presumes to be a controller's, and undoes it by that name")
+  func presumptions() async throws {
+    store.recordsAuthors = false
+    let owner = ControlledCluster.reference(to: try create("ConfigMap", "owner")).with(
+      "controller", true)
+    let owned = try create(
+      "ConfigMap", "owned, ownerReferences: [\(owner.jsonText)]", "data: {k: v}")
+    let start = store.revision
+    try store.act(as: "ann") { try $0.patch(owned, #"{"data": null}"#) }
+
+    var selection = WriteSelection()
+    let notices = try await store.plan(after: start, selection).notices
+    #expect(notices == [.presumedControllerWrites(["configmap/owned in default"])])
+    selection.objects = [.init(.configMaps, namespace: "default", name: "owned")]
+    #expect(try await store.plan(after: start, selection).lines == ["~ configmap/owned"])
+  }
+
+  @Test(
+    "offers its revisions only if no other client has written among them", arguments: [false, true])
+  func ownRevisions(isInterleaved: Bool) async throws {
+    let start = store.revision
+    for name in ["a", "b", "c"] {
+      try create("ConfigMap", name, as: "ann")
+    }
+    store.operationsMax = 2
+    var plan = try await store.plan(after: start, ann)
+    store.beforeCommit = {
+      store.beforeCommit = isInterleaved ? { try create("ConfigMap", "other", as: "bob") } : nil
+    }
+    try await store.execute(&plan)
+    #expect((plan.writtenRevisions == nil) == isInterleaved)
+  }
+
   @Test("gives a Service its address back from the one that took it")
   func addresses() async throws {
     let spec = "spec: {clusterIP: 10.0.0.50, ports: [{port: 80}]}"
@@ -260,6 +294,7 @@ struct UndoTests {
     }
     try store.act(as: "ann") { try $0.delete(maps[0]) }
     try edit(maps[1], "new", as: "ann")
+    try store.act(as: "bob") { try $0.delete(maps[2]) }
     let start = store.revision
     try store.act(as: "ann") { try $0.delete(maps[1]) }
     try store.act(as: "ann") { try $0.delete(shop) }

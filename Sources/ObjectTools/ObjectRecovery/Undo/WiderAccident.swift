@@ -5,14 +5,16 @@ package import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects
 
-/// The deletions around those that a command reverses: the run of people's deletions in the same
-/// namespaces that no other change of theirs interrupts.
+/// The deletions around those that a command reverses: the run of one person's deletions in the same
+/// namespaces that no other change by a person interrupts.
 package struct WiderAccident: Sendable {
   /// The revision before the run, and its last one.
   package let start: Revision
   package let end: Revision
   /// Nil unless the run stays in one namespace.
   package let namespace: ByteString?
+  /// Nil if it is not recorded.
+  package let author: ByteString?
   /// The titles of the run's objects that are still gone, by key.
   var lost: [Bytes: ByteString]
 
@@ -47,14 +49,21 @@ package struct WiderAccident: Sendable {
           homes.contains(WriteSelection.home(of: $0, write.change.type))
         }
     }
-    func isDeletion(_ write: AttributedWrite) -> Bool {
-      write.change.kind == .deletion || write.entry.state.map(HelmRelease.isUninstalling) == true
+    func user(of write: AttributedWrite) -> ByteString? {
+      write.request?.author.flatMap { $0.isEtcdClient ? nil : $0.user }
     }
 
     let before = requests.prefix { $0.entry.record.modRevision <= revision }
-    let run =
-      before.reversed().prefix(while: isDeletion).reversed()
-      + requests.dropFirst(before.count).prefix(while: isDeletion)
+    let after = requests.dropFirst(before.count)
+    let deleter = after.first.flatMap(user)
+    func belongs(_ write: AttributedWrite) -> Bool {
+      let isDeletion =
+        write.change.kind == .deletion || write.entry.state.map(HelmRelease.isUninstalling) == true
+      return isDeletion && user(of: write) == deleter
+    }
+
+    author = deleter
+    let run = before.reversed().prefix(while: belongs).reversed() + after.prefix(while: belongs)
     guard let first = run.first, let last = run.last else { return nil }
     start = Revision(first.entry.record.modRevision.rawValue - 1)
     end = last.entry.record.modRevision
