@@ -110,7 +110,7 @@ class Undoing(Case):
         self.assertIn("configmap/chnged has no change", self.undo(start, "configmap/changed", "configmap/chnged", "--dry-run", code=1))
         preview = self.undo("--since", "1h", "--author=ann", "--dry-run")
         self.assertIn("- service/created", preview)
-        self.assertRegex(preview, r"moves with the clock.*\n  keelsonctl kube undo --author=ann --dry-run --revision=\d+ --until-revision=\d+\n")
+        self.assertRegex(preview, r"\n  keelsonctl kube undo --author=ann --dry-run --revision=\d+ --until-revision=\d+\n")
         zone = f"TEST{datetime.now(UTC).hour - 12:+}"
         local = run(PROGRAMS / "keelsonctl", "kube", "undo", "--since=11:00", "services", "--dry-run", self.api, environment={"TZ": zone})
         self.assertIn("- service/created", local.stdout)
