@@ -9,7 +9,7 @@ package struct UndoRequest: Sendable {
   /// The resource that stands for all kinds.
   package static let allResources: ByteString = "*"
 
-  /// The end of the period; nil for now.
+  /// The end of the period; nil if it lasts until the request.
   package var until: PastMoment?
   package var author: ByteString?
   package var namespace: ByteString?

@@ -106,7 +106,8 @@ package final class StoreSource: ObjectSource {
     var values: [Bytes: Bytes] = [:]
 
     var gaps = try await forEachVersion(of: prefix, query) { version in
-      let (record, author) = (version.record, version.author)
+      let record = version.record
+      let author = version.author
       hasAuthors = hasAuthors || author != nil
       guard let type = table.type(ofKey: record.key),
         let identity = type.identity(ofKey: record.key),

@@ -94,7 +94,9 @@ extension Inspection {
       result.gap = Self.gap(after: end, through: last)
       if segment.time < since { return result }
 
-      var (found, events, stamp) = (Deque<TimelineEntry>(), [WatchEvent](), Value.null)
+      var found = Deque<TimelineEntry>()
+      var events: [WatchEvent] = []
+      var stamp = Value.null
       var next = segment.start.revision
       func endTransaction() throws {
         if let entry = try entry(events, stamp) { found.append(entry) }
