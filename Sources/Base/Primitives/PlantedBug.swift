@@ -47,6 +47,14 @@ public enum PlantedBug: String, CaseIterable, Hashable, Sendable {
   case clientLimitForPeers = "client-limit-for-peers"
   /// A direct write is split inside a block, so recovery zeroes acknowledged bytes until it writes the rest.
   case unalignedPieces = "unaligned-pieces"
+  /// The engine gets applied entries that are not yet durable in the log.
+  case engineAhead = "engine-ahead"
+  /// A finished log write is taken to include the entries that were buffered while it ran.
+  case overcountedWrite = "overcounted-write"
+  /// A log write that began before a truncation makes the replacing entries count as durable.
+  case replacedWrite = "replaced-write"
+  /// A membership change is applied before its commit is durable.
+  case earlyMembership = "early-membership"
 
   /// Whether this build can enable the deliberate bugs.
   public static var isPossible: Bool {
