@@ -53,8 +53,10 @@ public struct EtcdServices: Sendable {
     for path in router.paths {
       router.restrict(path, postpone: context.postpone) { call in context.refusal(of: call) }
     }
-    // Add auditing last, so that rejected calls are audited too, and nested calls are not.
+    // Add auditing after the checks, so that rejected calls are audited too, and nested calls are not.
     context.auditing?.observe(&router)
+    // The audit event names the token's user, so a call waits for its token before it is audited.
+    context.awaitNewTokens(in: &router)
     member.observeLeader { [streams] hasLeader in
       if !hasLeader { streams.endStreamsRequiringLeader() }
     }

@@ -158,12 +158,7 @@ final class Authorizer: Sendable {
   /// authentication enabled.
   private func proof(of call: ServerCall) throws(CallStatus) -> VerifiedCaller? {
     try checkCertificate(of: call)
-    if isEnabled,
-      let text = call.headers.first(named: "token") ?? call.headers.first(named: "authorization")
-    {
-      let token =
-        text.hasPrefix(ByteString(Self.bearer))
-        ? ByteString(text.dropFirst(Self.bearer.count)) : text
+    if isEnabled, let token = Self.token(of: call) {
       guard let proof = authenticator.proof(ofToken: token, in: cluster) else {
         throw .invalidAuthToken
       }
@@ -181,6 +176,25 @@ final class Authorizer: Sendable {
       revocations.contains(certificate: certificate)
     else { return }
     throw CallStatus(.unauthenticated, "etcdserver: the client certificate is revoked")
+  }
+
+  /// Returns whether a call's token may depend on log entries that this member has not applied: a simple token that it
+  /// does not know, or one that was signed for newer users and roles.
+  func mayLagBehindToken(of call: ServerCall) -> Bool {
+    guard isEnabled, !member.servesReadsLocally, let token = Self.token(of: call) else {
+      return false
+    }
+    guard let proof = authenticator.proof(ofToken: token, in: cluster) else {
+      return !authenticator.signsTokens
+    }
+    return proof.revision.map { $0 > access.revision } ?? false
+  }
+
+  private static func token(of call: ServerCall) -> ByteString? {
+    guard
+      let text = call.headers.first(named: "token") ?? call.headers.first(named: "authorization")
+    else { return nil }
+    return text.hasPrefix(ByteString(bearer)) ? ByteString(text.dropFirst(bearer.count)) : text
   }
 
   private static let bearer = "Bearer "
