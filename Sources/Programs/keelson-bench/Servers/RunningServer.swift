@@ -21,7 +21,7 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
   private let port: Int
   private let group: any EventLoopGroup
   private let arguments: [String]?
-  private var pid: pid_t = 0
+  private(set) var pid: pid_t = 0
   private(set) var clock = ProcessClock.own
 
   /// The startup timeout, which allows for large data sets.

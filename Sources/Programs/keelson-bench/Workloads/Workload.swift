@@ -16,7 +16,7 @@ extension Bench {
   /// All workloads, in the order of the document.
   static let workloads: [any Workload] = [
     PutWorkload(), GetWorkload(), SizeWorkload(), KubernetesWorkload(), EncryptionWorkload(),
-    ClusterWorkload(), BackupWorkload(),
+    ClusterWorkload(), SlowDiskWorkload(), BackupWorkload(),
   ]
 
   /// The names that `--only` took in earlier releases, and what measures or checks their subject now.
