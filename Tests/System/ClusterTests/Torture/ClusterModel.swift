@@ -14,6 +14,12 @@ struct ClusterModel {
   /// A disk that is not intact becomes so when its member is seen to have caught up.
   enum Disk { case intact, empty, rolledBack, damaged }
 
+  /// A machine whose syncs are delayed. The delay outlasts its processes.
+  struct SlowDisk {
+    var index: Int
+    var delay: Duration
+  }
+
   struct Machine {
     var peerURL: String
     var role = Role.spare
@@ -39,6 +45,7 @@ struct ClusterModel {
   var machines: [Machine]
   /// Pairs of machines that cannot reach each other.
   var brokenLinks: Set<Set<Int>> = []
+  var slowDisk: SlowDisk?
 
   init(peerURLs: [String], founderCount: Int) {
     self.founderCount = founderCount
@@ -69,14 +76,22 @@ struct ClusterModel {
 
   func areConnected(_ first: Int, _ second: Int) -> Bool { !brokenLinks.contains([first, second]) }
 
-  /// The members that must serve: they run, reach each other, and include a majority of the voters with intact disks.
+  /// Whether a member's disk keeps it from being part of a majority: its syncs take too long for an election or a start. The
+  /// previous release does nothing else while it syncs, so any delay can leave it ever further behind.
+  func isStalled(_ index: Int) -> Bool {
+    guard let slowDisk, slowDisk.index == index else { return false }
+    return slowDisk.delay > .milliseconds(300) || self[index].runsPreviousRelease
+  }
+
+  /// The members that must serve: they run, can sync, reach each other, and include a majority of the voters with intact disks.
   ///
   /// It is nil too if another running member reaches only some of them, because that member could be the leader.
   var quorum: [Int]? {
     func neighbours(_ index: Int) -> [Int] { running.filter { areConnected(index, $0) } }
-    return running.map(neighbours).first { group in
-      group.allSatisfy { neighbours($0) == group } && hasMajorityWithData(group)
+    let groups = running.map(neighbours).filter { group in
+      group.allSatisfy { neighbours($0) == group }
     }
+    return groups.map { group in group.filter { !isStalled($0) } }.first(where: hasMajorityWithData)
   }
 
   private func hasMajorityWithData(_ group: [Int]) -> Bool {
@@ -122,7 +137,7 @@ struct ClusterModel {
     let founders = model.foundersWithoutData
     return founders.count < founderCount
       && model.running.contains { index in
-        model[index].disk == .intact && model[index].hasServed
+        model[index].disk == .intact && model[index].hasServed && !isStalled(index)
           && founders.allSatisfy { areConnected(index, $0) }
       }
   }

@@ -6,6 +6,7 @@ enum TortureStep: CaseIterable {
   case partition, breakLink, heal
   case add, promote, update, remove, moveLeader
   case wipe, damage, saveImage, rollBack
+  case slowDisk, speedUpDisk
   case maintain, putLarge, upgrade
 }
 
@@ -25,7 +26,7 @@ struct TortureProfile {
   let upgrades: Bool
   /// Whether the feature level rises as soon as all members are upgraded, amid the faults.
   let finalizes: Bool
-  private let processes, network, membership, disks, maintenance, largePuts, repairs: Int
+  private let processes, network, membership, disks, maintenance, largePuts, repairs, slowDisks: Int
 
   init(seed: UInt64, using random: inout SeededGenerator) {
     func draw(_ values: Int...) -> Int { values.randomElement(using: &random)! }
@@ -46,6 +47,7 @@ struct TortureProfile {
     largePuts = draw(0, 0, 0, 1)
     // Without repairs, a member stays absent until the quorum is lost or the round ends.
     repairs = draw(0, 1, 3)
+    slowDisks = draw(0, 1, 2, 4)
   }
 
   /// Draws a step, which may turn out to be impossible in this state.
@@ -63,7 +65,7 @@ struct TortureProfile {
     case .interruptStart: 3 * processes
     case .partition: 4 * network
     case .breakLink: network
-    case .revive, .heal: model.quorum == nil ? 40 : 4 * repairs
+    case .revive, .heal, .speedUpDisk: model.quorum == nil ? 40 : 4 * repairs
     case .add: membership * (missing > 0 ? 12 : missing == 0 ? 5 : 0)
     case .promote: 16 * membership
     case .update: membership
@@ -73,6 +75,7 @@ struct TortureProfile {
     case .wipe: disks * (model.voters.count < 5 ? 2 : 10)
     case .damage, .rollBack: 2 * disks
     case .saveImage: disks
+    case .slowDisk: 4 * slowDisks
     case .maintain: 3 * maintenance
     case .putLarge: 4 * largePuts
     case .upgrade: 12
@@ -93,6 +96,11 @@ struct TortureProfile {
     "compact-hash-check-time": ["1m", "1s"],
     "corrupt-check-time": ["0s", "3s"],
     "feature-gates": ["InitialCorruptCheck=false", "InitialCorruptCheck=true"],
+  ]
+
+  /// The delays of a slow disk's syncs.
+  static let syncDelays: [Duration] = [
+    .milliseconds(50), .milliseconds(300), .seconds(3), SlowDisks.forever, SlowDisks.forever,
   ]
 
   /// The values of `--max-request-bytes`.

@@ -1,8 +1,35 @@
 import Foundation
 import KeelsonProcessHarness
 
-/// Lost, damaged and rolled-back disks, within the assumptions of docs/internals/replication.md and ADR 15.
+/// Slow, lost, damaged and rolled-back disks, within the assumptions of docs/internals/replication.md and ADR 15.
 extension TortureRound {
+  /// Delays or freezes the syncs of one member, through the following steps.
+  func slowDisk() async throws -> Bool {
+    guard let index = pick(model.running, favouring: await leader()) else { return false }
+    _ = try speedUpDisk()
+    let delay = TortureProfile.syncDelays.randomElement(using: &random)!
+    let effect = delay == SlowDisks.forever ? "hang" : "take \(delay)"
+    note("the syncs of \(name(index)) \(effect)")
+    try disks.delay(cluster.nodes[index], by: delay)
+    model.slowDisk = .init(index: index, delay: delay)
+
+    // The member applies entries that its log lacks, and a leader may begin to hand over.
+    try await sleep(upToMilliseconds: 3_000)
+    if chance(30) {
+      try kill(index)
+      try start(index)
+    }
+    return true
+  }
+
+  func speedUpDisk() throws -> Bool {
+    guard let index = model.slowDisk?.index else { return false }
+    note("the syncs of \(name(index)) are fast again")
+    try disks.restore(cluster.nodes[index])
+    model.slowDisk = nil
+    return true
+  }
+
   /// Gives a minority new disks at the same time. It favours the oldest members, which include the founders. The same outage may
   /// take down another member, which keeps its disk.
   func wipe() async throws -> Bool {

@@ -13,7 +13,8 @@ extension TortureRound {
   func add() async throws -> Bool {
     guard let quorum = model.quorum else { return false }
     let unused = model.machines.indices.filter { index in
-      !model.members.contains(index) && quorum.allSatisfy { model.areConnected(index, $0) }
+      !model.members.contains(index) && !model.isStalled(index)
+        && quorum.allSatisfy { model.areConnected(index, $0) }
     }
     guard let index = pick(unused) else { return false }
     try await checkLiveness(of: quorum)

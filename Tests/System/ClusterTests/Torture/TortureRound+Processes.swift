@@ -92,7 +92,8 @@ extension TortureRound {
     let release = machine.runsPreviousRelease ? " (previous release)" : ""
     note("start \(kind)\(name(index))\(release): \(drawn.joined(separator: " "))")
     try cluster.nodes[index].launch(
-      cluster.flags + flags + drawn, program: programs.map { $0 + "/keelson" })
+      cluster.flags + flags + drawn, program: programs.map { $0 + "/keelson" },
+      environment: disks.environment(of: cluster.nodes[index]))
     model[index].process = .running
     model[index].hasServed = false
     model[index].maxRequestBytes = limit
@@ -112,6 +113,11 @@ extension TortureRound {
     }
     note("SIGTERM \(name(index))")
     process.signal(SIGTERM)
+    if model.isStalled(index) {
+      // A graceful stop needs the disk.
+      try await sleep(upToMilliseconds: 1_000)
+      _ = try speedUpDisk()
+    }
     guard try await process.wait(seconds: Self.deadlineSeconds, until: \.hasEnded) else {
       throw Violation(.progress, "\(name(index)) does not stop after SIGTERM")
     }

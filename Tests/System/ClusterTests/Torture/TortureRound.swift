@@ -16,6 +16,7 @@ final class TortureRound {
   /// Holds the token file and the disk images.
   let folder: TemporaryDirectory
   let tokenFile: String
+  let disks: SlowDisks
   var model: ClusterModel
   var random: SeededGenerator
   var stepNumber = 0
@@ -31,7 +32,7 @@ final class TortureRound {
   private(set) var journal: [String] = []
   private var stepCounts: [TortureStep: Int] = [:]
 
-  init(seed: UInt64) throws {
+  init(seed: UInt64) async throws {
     self.seed = seed
     random = SeededGenerator(seed: seed)
     profile = TortureProfile(seed: seed, using: &random)
@@ -39,6 +40,7 @@ final class TortureRound {
     tokenFile = folder.path + "/tokens.csv"
     try Data("\(ConfigMapAPI.token),torture,1,system:masters\n".utf8)
       .write(to: URL(filePath: tokenFile))
+    disks = try await SlowDisks()
     cluster = try TestCluster(
       profile.founderCount, spares: Self.machineCount - profile.founderCount,
       network: Network.isAvailable ? try Network(count: Self.machineCount) : nil)
@@ -133,6 +135,8 @@ final class TortureRound {
     case .damage: try await damage()
     case .saveImage: try await saveImage()
     case .rollBack: try await rollBack()
+    case .slowDisk: try await slowDisk()
+    case .speedUpDisk: try speedUpDisk()
     case .maintain: try await maintain()
     case .putLarge: await putLarge()
     case .upgrade: try await upgrade()
@@ -142,6 +146,7 @@ final class TortureRound {
   /// Ends all faults, and waits until every member serves.
   func repairAll() async throws {
     _ = try heal()
+    _ = try speedUpDisk()
     for index in model.members { try revive(index) }
     try await checkLiveness(of: model.members)
   }

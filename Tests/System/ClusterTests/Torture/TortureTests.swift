@@ -11,7 +11,7 @@ struct TortureTests {
 
   @Test(
     "a round loses no write, and serves whenever a majority with its data is connected",
-    .timeLimit(.minutes(15)), arguments: TestSettings.seeds(1, long: 10, first: 22))
+    .timeLimit(.minutes(15)), arguments: TestSettings.seeds(1, long: 10, first: 15))
   func round(seed: UInt64) async throws {
     _ = try await passes(seed)
   }
@@ -31,7 +31,7 @@ struct TortureTests {
 
   private func passes(_ seed: UInt64) async throws -> Bool {
     let start = ContinuousClock.now
-    let round = try TortureRound(seed: seed)
+    let round = try await TortureRound(seed: seed)
     var failure: (any Error)?
     do { try await round.run() } catch { failure = error }
     let seconds = (ContinuousClock.now - start).components.seconds
