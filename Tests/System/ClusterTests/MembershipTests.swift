@@ -57,7 +57,7 @@ struct MembershipTests {
     #expect(
       violations.isEmpty, "\(violations.prefix(5)); \(seed.replay("MembershipTests/fiveAndBack"))")
     #expect(failures.isEmpty, "\(failures.prefix(5))")
-    #expect(try await hashes(founders, at: last).count == 1)
+    #expect(try await cluster.hashes(founders, at: last).count == 1)
   }
 
   @Test("a learner added for automatic promotion is promoted only once it runs and has caught up")
@@ -122,21 +122,5 @@ struct MembershipTests {
     let client = try await node.client()
     defer { Task { await client.connection.close() } }
     return try await client.put(key, "v").header.revision
-  }
-
-  /// Returns the members' hashes of their histories up to a revision.
-  private func hashes(_ nodes: [Node], at revision: Int64) async throws -> Set<UInt32> {
-    var hashes: Set<UInt32> = []
-    for node in nodes {
-      let client = try await node.client()
-      // A linearizable read first: then the member has applied the revision.
-      _ = try await client.range(Etcdserverpb_RangeRequest.with { $0.key = Data("end".utf8) })
-      let hash: Etcdserverpb_HashKVResponse = try await client.call(
-        "Maintenance/HashKV", Etcdserverpb_HashKVRequest.with { $0.revision = revision },
-        seconds: 30)
-      hashes.insert(hash.hash)
-      await client.connection.close()
-    }
-    return hashes
   }
 }

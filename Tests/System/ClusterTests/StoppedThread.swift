@@ -2,7 +2,7 @@ import Foundation
 import KeelsonProcessHarness
 import KeelsonTestSupport
 
-/// Stops one thread of a member, as disk I/O that never returns does. The others keep running.
+/// Stops one thread of a member, as a read from a disk that never returns does. The others keep running.
 struct StoppedThread {
   private var resumption = DispatchSemaphore(value: 0)
 

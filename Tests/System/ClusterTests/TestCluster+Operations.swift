@@ -83,6 +83,22 @@ extension TestCluster {
     }
   }
 
+  /// Returns the members' hashes of their histories up to a revision.
+  func hashes(_ nodes: [Node], at revision: Int64) async throws -> Set<UInt32> {
+    var hashes: Set<UInt32> = []
+    for node in nodes {
+      let client = try await node.client()
+      // A linearizable read first: then the member has applied the revision.
+      _ = try await client.range(Etcdserverpb_RangeRequest.with { $0.key = Data("end".utf8) })
+      let hash: Etcdserverpb_HashKVResponse = try await client.call(
+        "Maintenance/HashKV", Etcdserverpb_HashKVRequest.with { $0.revision = revision },
+        seconds: 30)
+      hashes.insert(hash.hash)
+      await client.connection.close()
+    }
+    return hashes
+  }
+
   /// Transfers leadership to a member.
   func moveLeader(to node: Node, among running: [Node]) async throws {
     let id = try await node.memberID

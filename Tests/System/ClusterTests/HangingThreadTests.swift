@@ -4,8 +4,8 @@ import KeelsonProcessHarness
 import KeelsonTestSupport
 import Testing
 
-@Suite("a member whose disk hangs")
-struct HangingDiskTests {
+@Suite("a member with a thread that hangs")
+struct HangingThreadTests {
   private enum Role: CaseIterable {
     case onlyMember, leader, follower
   }
@@ -50,7 +50,7 @@ struct HangingDiskTests {
   }
 
   @Test(
-    "is alive but not ready on every port, until the disk responds",
+    "is alive but not ready on every port, until the replica runs again",
     arguments: TestSettings.size([Role.onlyMember, .leader], long: Role.allCases))
   private func probes(role: Role) async throws {
     let cluster = try TestCluster(role == .onlyMember ? 1 : 3)
@@ -102,7 +102,7 @@ struct HangingDiskTests {
     withExtendedLifetime(cluster) {}
   }
 
-  @Test("ends its watches on both APIs and refuses new ones, until the disk responds")
+  @Test("ends its watches on both APIs and refuses new ones, until the replica runs again")
   func watches() async throws {
     let folder = try TemporaryDirectory()
     let tokens = folder.path + "/tokens.csv"
