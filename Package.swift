@@ -528,6 +528,7 @@ let package = Package(
         "LinuxEnvironment", "MVCC", "Member", "StoredObjects", "ObjectPrinting", "PeerTransport",
         "Primitives", "Proxy", "Recovery", "Registry", "ReplicaCore", "Requests", "S3",
         "Serialization", "ServiceRecords", "SnapshotFile", "Storage", "Telemetry", "URLs",
+        deque,
         .product(name: "Logging", package: "swift-log"),
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], settings: unoptimized),
@@ -799,7 +800,7 @@ let package = Package(
     tests("System/Example", ["ProcessHarness"]),
     tests(
       "System/Crash",
-      ["EtcdProtocol", "HTTPTransport", "ProcessHarness", protobuf]),
+      ["EtcdProtocol", "HTTPTransport", "Primitives", "ProcessHarness", protobuf]),
   ],
   swiftLanguageModes: [.v6],
   cxxLanguageStandard: .cxx17

@@ -29,7 +29,7 @@ public enum Descriptor {
     return nil
   }
 
-  /// Writes all bytes, retrying after short writes and interruptions.
+  /// Writes all bytes, retrying after short writes and interruptions. It also waits for a non-blocking descriptor.
   /// - Returns: false on failure, with the reason in `errno`. Some of the bytes may have been written.
   public static func write(_ bytes: Bytes, to descriptor: Int32) -> Bool {
     var position = 0
@@ -39,6 +39,9 @@ public enum Descriptor {
       }
       if count > 0 {
         position += count
+      } else if errno == EAGAIN {
+        var request = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
+        _ = unsafe poll(&request, 1, -1)
       } else if errno != EINTR {
         return false
       }

@@ -1,5 +1,4 @@
 internal import Glibc
-internal import KeelsonDescriptors
 internal import KeelsonPrimitives
 public import Logging
 
@@ -10,29 +9,20 @@ public enum LogFormat: String, Sendable {
   case console
 }
 
-/// Writes each log line to a file descriptor with a single `write`, so that lines from several threads never mix.
+/// Formats each log message as one line.
 public struct LineLogHandler: LogHandler {
   public var metadata: Logger.Metadata = [:]
   public var logLevel: Logger.Level
-  private enum Output {
-    case descriptor(Int32)
-    case file(LogFile)
-  }
-
-  private let output: Output
   private let format: LogFormat
+  private let write: @Sendable (_ line: [UInt8]) -> Void
 
-  /// Logs to a file descriptor, which the caller keeps open.
-  public init(descriptor: Int32 = 2, format: LogFormat = .json, level: Logger.Level = .info) {
-    output = .descriptor(descriptor)
+  /// Creates a handler that passes each line, with its newline, to `write`.
+  public init(
+    format: LogFormat, level: Logger.Level,
+    write: @escaping @Sendable (_ line: [UInt8]) -> Void
+  ) {
     self.format = format
-    logLevel = level
-  }
-
-  /// Logs to a file, which may be rotated.
-  public init(file: LogFile, format: LogFormat = .json, level: Logger.Level = .info) {
-    output = .file(file)
-    self.format = format
+    self.write = write
     logLevel = level
   }
 
@@ -42,22 +32,46 @@ public struct LineLogHandler: LogHandler {
   }
 
   public func log(event: LogEvent) {
-    let caller = "\(event.file.split(separator: "/").last ?? ""):\(event.line)"
-    var fields = metadata
-    for (key, value) in event.metadata ?? [:] { fields[key] = value }
-    let ordered = fields.sorted { $0.key < $1.key }.map { ($0.key, "\($0.value)") }
-    var line =
-      format == .json
-      ? json(event.level, caller, "\(event.message)", ordered)
-      : console(event.level, caller, "\(event.message)", ordered)
-    line += "\n"
-    switch output {
-    case .descriptor(let descriptor): _ = Descriptor.write(Array(line.utf8), to: descriptor)
-    case .file(let file): file.write(Array(line.utf8))
-    }
+    let fields = metadata.merging(event.metadata ?? [:]) { $1 }
+    let line = format.line(event.level, event.message, fields, file: event.file, line: event.line)
+    write(line)
+  }
+}
+
+extension LogFormat {
+  /// The keys with which every JSON line starts.
+  private static let reservedKeys: Set = ["level", "ts", "caller", "msg"]
+
+  /// Returns a line with the current time, including its newline.
+  public func line(
+    _ level: Logger.Level, _ message: Logger.Message, _ metadata: Logger.Metadata,
+    file: String = #fileID, line: UInt = #line
+  ) -> [UInt8] {
+    let caller = "\(file.split(separator: "/").last ?? ""):\(line)"
+    let fields = Self.withoutReservedKeys(metadata).sorted { $0.key < $1.key }
+      .map { ($0.key, "\($0.value)") }
+    let text =
+      self == .json
+      ? jsonLine(level, caller, "\(message)", fields)
+      : consoleLine(level, caller, "\(message)", fields)
+    return Array((text + "\n").utf8)
   }
 
-  private func json(
+  /// Renames the fields that would repeat a key. Log collectors would take them for the line's own level or time.
+  private static func withoutReservedKeys(_ metadata: Logger.Metadata) -> Logger.Metadata {
+    var fields = metadata
+    for key in reservedKeys {
+      guard let value = fields.removeValue(forKey: key) else { continue }
+      var newKey = key
+      repeat {
+        newKey = "detail-" + newKey
+      } while fields[newKey] != nil
+      fields[newKey] = value
+    }
+    return fields
+  }
+
+  private func jsonLine(
     _ level: Logger.Level, _ caller: String, _ message: String, _ fields: [(String, String)]
   ) -> String {
     var line = "{\"level\":\"\(name(level))\",\"ts\":\"\(Timestamp.now())\",\"caller\":"
@@ -77,7 +91,7 @@ public struct LineLogHandler: LogHandler {
     return digits == "0" || !digits.hasPrefix("0")
   }
 
-  private func console(
+  private func consoleLine(
     _ level: Logger.Level, _ caller: String, _ message: String, _ fields: [(String, String)]
   ) -> String {
     let extra = fields.map { " \($0.0)=\(onOneLine($0.1))" }.joined()

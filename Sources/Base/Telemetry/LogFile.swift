@@ -59,8 +59,13 @@ public final class LogFile: Sendable {
   }
 
   /// Returns a log on standard output, which is never rotated. Nil if standard output is closed.
-  public static func standardOutput() -> LogFile? {
-    let descriptor = dup(1)
+  public static func standardOutput() -> LogFile? { duplicating(STDOUT_FILENO) }
+
+  /// Returns a log on standard error, like `standardOutput()`.
+  public static func standardError() -> LogFile? { duplicating(STDERR_FILENO) }
+
+  private static func duplicating(_ original: Int32) -> LogFile? {
+    let descriptor = fcntl(original, F_DUPFD_CLOEXEC, STDERR_FILENO + 1)
     return descriptor < 0 ? nil : LogFile("", nil, 0, state(of: descriptor))
   }
 

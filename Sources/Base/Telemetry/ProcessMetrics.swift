@@ -1,8 +1,11 @@
 internal import Glibc
 internal import KeelsonDescriptors
 
-/// The standard Prometheus process metrics, read from /proc. See proc(5).
+/// The standard Prometheus process metrics, read from /proc (see proc(5)), and those of the process's log.
 public enum ProcessMetrics {
+  /// The lines that are missing in an output of the process's log.
+  public static let droppedLogLines = Counter()
+
   public static func register(in registry: MetricRegistry) {
     let ticks = Double(sysconf(Int32(_SC_CLK_TCK)))
     let page = Double(sysconf(Int32(_SC_PAGESIZE)))
@@ -26,6 +29,11 @@ public enum ProcessMetrics {
     registry.computed("process_start_time_seconds", help: "When the process began, Unix time.") {
       start
     }
+    registry.computed(
+      "keelson_dropped_log_lines_total",
+      help: "Log lines that were dropped, because an output was too slow or could not be written.",
+      isCounter: true
+    ) { Double(droppedLogLines.value) }
     // Register these under both the standard Prometheus names and etcd's names.
     for name in ["process_open_fds", "os_fd_used"] {
       registry.computed(name, help: "Open file descriptors.") { Double(openFiles()) }

@@ -13,6 +13,7 @@
 enum { prefix_bytes = 64, stack_bytes = 128 * 1024 };
 
 static const char *file_path, *line_prefix;
+static void (*_Atomic observer)(void);
 static struct sigaction previous[NSIG];
 static pthread_key_t stack_key;
 static __thread keelson_crash_key current;
@@ -41,6 +42,9 @@ static void on_crash(int number, siginfo_t *info, void *context) {
   if (current.bytes && (is_fault || info->si_pid == getpid())) record_key();
   current.bytes = NULL;
 
+  void (*notify)(void) = observer;
+  if (notify) notify();
+
   // On return a fault repeats itself, so Swift's backtrace shows where it happened.
   sigaction(number, &previous[number], NULL);
   if (!is_fault || number == SIGTRAP) raise(number);
@@ -51,18 +55,29 @@ static void free_stack(void *stack) {
   free(stack);
 }
 
-void keelson_crash_install(const char *path, const char *prefix) {
+static void install_handler(void) {
   static atomic_flag is_installed = ATOMIC_FLAG_INIT;
   if (atomic_flag_test_and_set(&is_installed)) return;
-  file_path = strdup(path);
-  line_prefix = strndup(prefix, prefix_bytes);
-  if (!file_path || !line_prefix || pthread_key_create(&stack_key, free_stack) != 0) abort();
 
   const int numbers[] = {SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV};
   struct sigaction action = {.sa_sigaction = on_crash, .sa_flags = SA_SIGINFO | SA_ONSTACK};
   for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) {
     sigaction(numbers[i], &action, &previous[numbers[i]]);
   }
+}
+
+void keelson_crash_install(const char *path, const char *prefix) {
+  static atomic_flag is_installed = ATOMIC_FLAG_INIT;
+  if (atomic_flag_test_and_set(&is_installed)) return;
+  file_path = strdup(path);
+  line_prefix = strndup(prefix, prefix_bytes);
+  if (!file_path || !line_prefix || pthread_key_create(&stack_key, free_stack) != 0) abort();
+  install_handler();
+}
+
+void keelson_crash_observe(void (*callback)(void)) {
+  observer = callback;
+  install_handler();
 }
 
 keelson_crash_key keelson_crash_exchange(keelson_crash_key key) {

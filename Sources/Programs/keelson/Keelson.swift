@@ -42,6 +42,7 @@ struct Keelson {
         throw problem
       }
     } catch { fail("keelson: \(error)", code: 2) }
+    prepareDescriptors()
     let logger: Logger
     do throws(FlagError) { logger = try LogSetup.logger(values) } catch {
       fail("keelson: \(error)", code: 2)
@@ -68,6 +69,12 @@ struct Keelson {
     }
     for line in TLSWarnings.lines(for: settings, values) { logger.warning("\(line)") }
     serve(settings, logger, until: signals)
+  }
+
+  /// Makes room for many open files. Call it before the first thread starts, which includes those of the log.
+  static func prepareDescriptors() {
+    raiseFileLimit()
+    growDescriptorTable()
   }
 
   /// Raises the soft limit on open files to the hard limit. Each connection and each engine file needs a descriptor.
@@ -97,6 +104,10 @@ struct Keelson {
   static func serve(
     _ settings: ServerSettings, _ logger: Logger, until signals: StopSignals
   ) {
+    StandardError.stopBlocking()
+    CrashGuard.beforeCrash { LogOutput.flushAll() }
+    let settings = settings.with(debugLog: LogSetup.debugLog(of: logger))
+
     let missing = settings.kubernetes.runtimeConfig.missingResources
     if !missing.isEmpty {
       logger.warning(
@@ -104,8 +115,6 @@ struct Keelson {
         metadata: ["missing": "\(missing.joined(separator: ","))"])
     }
     FileModes.restrict()
-    raiseFileLimit()
-    growDescriptorTable()
     logger.info(
       "starting",
       metadata: [
@@ -174,8 +183,18 @@ struct Keelson {
   }
 }
 
+extension ServerSettings {
+  fileprivate func with(debugLog: DebugLog?) -> ServerSettings {
+    var settings = self
+    settings.member.debugLog = debugLog
+    settings.peers.debugLog = debugLog
+    return settings
+  }
+}
+
 /// Prints a line to standard error and exits.
 func fail(_ message: String, code: Int32) -> Never {
+  StandardError.stopBlocking()
   var line = message + "\n"
   line.withUTF8 { unsafe _ = write(2, $0.baseAddress, $0.count) }
   terminate(code: code)
@@ -183,6 +202,7 @@ func fail(_ message: String, code: Int32) -> Never {
 
 /// Ends the process without exit handlers, which would destroy state that other threads still use.
 func terminate(code: Int32) -> Never {
+  LogOutput.flushAll()
   TemporaryStore.remove()
   _exit(code)
 }

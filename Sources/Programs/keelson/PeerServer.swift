@@ -27,6 +27,7 @@ final class PeerServer: Sendable {
     configuration.clientTLS = settings.clientTLS
     configuration.electionTimeout = electionTimeout
     configuration.log = log
+    configuration.debugLog = settings.debugLog
     if settings.checksNames {
       let checksMember = settings.checksMember
       configuration.refusal = { PeerCertificateCheck.refusal($0, peerURLs: checksMember ? $1 : []) }

@@ -10,6 +10,7 @@ enum ProcessRestart {
   /// Returns only if that fails, after which the process must exit.
   static func perform() {
     if isStopping.load(ordering: .sequentiallyConsistent) { terminate(code: 0) }
+    LogOutput.flushAll()
     // Listeners and file locks must not outlive this program.
     for descriptor in 3..<min(getdtablesize(), 65_536) {
       _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)

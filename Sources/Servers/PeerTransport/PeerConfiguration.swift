@@ -22,6 +22,7 @@ public struct PeerConfiguration: Sendable {
   /// How long the cluster lets a member pause.
   public var electionTimeout = Duration.zero
   public var log: @Sendable (MemberNotice) -> Void = { _ in }
+  package var debugLog: DebugLog?
 
   public init(cluster: ClusterID, member: MemberID) {
     self.cluster = cluster

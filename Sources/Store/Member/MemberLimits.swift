@@ -7,4 +7,6 @@ public enum MemberLimits {
   public static let peerInboxBytes = 64 * 1024 * 1024
   /// The maximum size of the proposals that a follower forwards in one call. A larger proposal is sent alone.
   public static let forwardBytes = 1_048_576
+  /// The maximum size of the lines that wait for one output of the process's log. The oldest ones are dropped.
+  public static let queuedLogLineBytes = 1_048_576
 }

@@ -19,7 +19,7 @@ struct DescriptorLimitTests {
     for number in 0..<100 { try await client.put("k\(number % 5)", value) }
     try await client.put("last", "1")
     #expect(server.process?.hasEnded == false)
-    #expect(server.log.contains("descriptors are in use"), "\(server.log)")
+    try await waitUntil("the log line") { server.log.contains("descriptors are in use") }
     withExtendedLifetime(idle) {}
   }
 

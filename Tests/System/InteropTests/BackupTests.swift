@@ -84,7 +84,7 @@ struct BackupTests {
     }
     try await client.put("a", String(repeating: "x", count: 200_000))
     try await waitUntil("two failed backups") { try await failures() >= 2 }
-    #expect(server.log.contains("a backup failed"), "\(server.log)")
+    try await waitUntil("the log line") { server.log.contains("a backup failed") }
     #expect(server.log.contains("no room in"), "\(server.log)")
     // A backup of the empty store may exist, and briefly the file of the next attempt.
     try await waitUntil("no partial file to be left") {

@@ -17,6 +17,10 @@ typedef struct {
 /// newlines. The crash then takes its usual course. Only the first call has an effect.
 void keelson_crash_install(const char *path, const char *prefix);
 
+/// Makes a thread that crashes call `callback`, which must be async-signal-safe. The crash then
+/// takes its usual course.
+void keelson_crash_observe(void (*callback)(void));
+
 /// Sets the calling thread's key, and returns the previous one. Call `keelson_crash_install` first.
 keelson_crash_key keelson_crash_exchange(keelson_crash_key key);
 

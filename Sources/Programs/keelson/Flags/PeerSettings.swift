@@ -1,8 +1,10 @@
 internal import KeelsonHTTPTransport
+internal import KeelsonMember
 internal import KeelsonPrimitives
 
 /// The validated `--listen-peer-urls` and `--peer-…` flags.
 struct PeerSettings: Sendable {
+  var debugLog: DebugLog?
   private(set) var listenURLs: [ListenURL] = []
   /// Whether `--listen-peer-urls` was set explicitly.
   private(set) var isListenGiven: Bool

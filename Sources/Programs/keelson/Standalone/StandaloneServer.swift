@@ -18,6 +18,7 @@ enum StandaloneServer {
       let line = try APIServerCommandLine(Array(CommandLine.arguments.dropFirst()))
       if line.wantsHelp { return print(APIServerCommandLine.help, terminator: "") }
       if line.wantsVersion { return print("Kubernetes v\(Schema.release)+keelson") }
+      Keelson.prepareDescriptors()
       Task { KubernetesAPI.warmUp() }
       // Other variables are meant for a member, or for the etcd beside this process.
       let environment = Subprocess.environment.filter {

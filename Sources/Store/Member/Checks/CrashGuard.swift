@@ -45,6 +45,11 @@ package struct CrashGuard: Sendable {
     _ = installed.storeIfNil(Skipped(keys.filter { !seen.insert($0).inserted }))
   }
 
+  /// Makes a thread that crashes call `body` first. It runs in a signal handler, so it must not lock or allocate.
+  package static func beforeCrash(_ body: @escaping @convention(c) () -> Void) {
+    keelson_crash_observe(body)
+  }
+
   package func skips(_ key: Bytes) -> Bool {
     let skipped = Self.skipped
     return !skipped.isEmpty && skipped.contains(Self.recorded(key + suffix))

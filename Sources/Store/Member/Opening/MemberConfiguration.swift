@@ -165,6 +165,7 @@ public struct MemberConfiguration: Sendable {
   /// The argument is a message for the operator.
   public var onFatal: @Sendable (String) -> Void
   public var log: @Sendable (MemberNotice) -> Void
+  package var debugLog: DebugLog?
 
   /// Creates a configuration with etcd's defaults.
   public init(

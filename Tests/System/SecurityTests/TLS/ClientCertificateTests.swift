@@ -122,7 +122,9 @@ struct ClientCertificateTests {
         !SecureServer.isHealthy(
           try await server.health(as: "bad", [version, "-sess_in", file])), "\(version)")
     }
-    #expect(server.server.log.contains("certificate of bad is revoked"))
+    try await waitUntil("the log line") {
+      server.server.log.contains("certificate of bad is revoked")
+    }
     // Session resumption neither bypasses revocation nor hinders valid clients.
     let resumed = try await server.health(
       as: "good", ["-tls1_2", "-sess_in", session + "-tls1_2good"])
@@ -132,7 +134,9 @@ struct ClientCertificateTests {
     try "no list".write(
       toFile: authority.path("revoked.pem"), atomically: true, encoding: .utf8)
     #expect(!SecureServer.isHealthy(try await server.health(as: "good")), "the last list counts")
-    #expect(server.server.log.contains("the renewed files are left aside"))
+    try await waitUntil("the log line") {
+      server.server.log.contains("the renewed files are left aside")
+    }
     try await authority.revoke([])
     #expect(SecureServer.isHealthy(try await server.health(as: "good")))
   }
@@ -190,7 +194,9 @@ struct ClientCertificateTests {
       let late = try await health(version, "-sess_in")
       #expect(late.map(SecureServer.isHealthy) == [false, true], "\(version)")
     }
-    #expect(server.server.log.contains("the certificate of short expired on "))
+    try await waitUntil("the log line") {
+      server.server.log.contains("the certificate of short expired on ")
+    }
   }
 
   @Test(
