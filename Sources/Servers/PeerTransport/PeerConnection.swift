@@ -58,6 +58,8 @@ final class PeerConnection: @unchecked Sendable {
 
   // The open message stream, if any. Confined to the event loop.
   private var stream: ClientCallbackStream?
+  /// Why this member has closed the stream, which its status would only report as cancelled.
+  private var closeReason: String?
   private var protocolNumber = PeerProtocol.supported.lowerBound
   private var unsentBytes = 0
   private var isStalled = false
@@ -91,14 +93,15 @@ final class PeerConnection: @unchecked Sendable {
 
   /// Updates the peer's URLs, and resends this member's handshake data ahead of later messages.
   func update(_ urls: [PeerURL]) {
-    let (mustClose, isPumpNeeded) = shared.withLock { shared in
+    let (hasMoved, isOutdated, isPumpNeeded) = shared.withLock { shared in
       shared.urls = urls
       shared.isIntroductionDue = true
       let hasMoved = shared.connectedURL.map { !urls.contains($0) } ?? false
       let isOutdated = shared.welcome.map { dialer.isOutdated($0.protocolNumber) } ?? false
-      return (hasMoved || isOutdated, Self.claimPump(&shared))
+      return (hasMoved, isOutdated, Self.claimPump(&shared))
     }
-    if mustClose { loop.execute { self.stream?.cancel() } }
+    if hasMoved { loop.execute { self.close("the member has other peer URLs now") } }
+    if isOutdated { loop.execute { self.close("the member's release is too old") } }
     if isPumpNeeded { loop.execute { self.pump() } }
   }
 
@@ -112,7 +115,7 @@ final class PeerConnection: @unchecked Sendable {
       return shared.runner
     }
     runner?.cancel()
-    loop.execute { self.stream?.cancel() }
+    loop.execute { self.close("the member was removed, or this one stops") }
     dropAll()
   }
 
@@ -213,7 +216,7 @@ final class PeerConnection: @unchecked Sendable {
       items = try PeerFrame.decode(frame, from: member, to: dialer.configuration.member)
     } catch {
       counters.receiveFailures.add()
-      stream?.cancel()
+      close("a frame cannot be read")
       return
     }
     for case .reply(let number, let result) in items {
@@ -274,12 +277,30 @@ final class PeerConnection: @unchecked Sendable {
     case .failure(.timeout):
       // On a slow link, the ping may wait behind one large entry that is still making progress.
       let isSending = bytesSent - before.bytes >= PeerLimits.peerFrameBytes
-      if framesReceived == before.frames, !isSending { stream?.cancel() }
+      if framesReceived == before.frames, !isSending {
+        close("a ping got no response within \(pingTimeout.milliseconds) ms")
+      }
     case .failure: break
     }
   }
 
   // MARK: The connection
+
+  private func close(_ reason: String) {
+    loop.assertInEventLoop()
+    guard let stream else { return }
+    closeReason = closeReason ?? reason
+    stream.cancel()
+  }
+
+  private var debugLog: DebugLog? { dialer.configuration.debugLog }
+
+  private func details(_ url: PeerURL) -> [MemberNotice.Detail] {
+    [
+      .init("member", "\(member)"), .init("address", "\(url.endpoint)"),
+      .init("purpose", purpose == .prompt ? "heartbeats" : "entries"),
+    ]
+  }
 
   private func run() async {
     var backOff = ExponentialBackoff()
@@ -294,23 +315,26 @@ final class PeerConnection: @unchecked Sendable {
       attempt += 1
       do throws(PeerDialer.Failure) {
         let (connection, welcome) = try await dialer.connect(to: member, at: url)
+        debugLog?.write("opened a connection to a member", details(url))
         outage.ends()
         let begin = ContinuousClock.Instant.now
-        let status = await runStream(connection, to: url, welcome)
+        let reason = await runStream(connection, to: url, welcome)
+        debugLog?.write(
+          "a connection to a member was closed", details(url) + [.init("reason", reason)])
         await connection.close()
         counters.disconnections.add()
         if begin.duration(to: .now) > PeerTimes.maxBackoff { backOff.reset() }
         lose()
-        outage.begins("the connection ended: \(status.message)")
+        outage.begins("the connection ended: \(reason)")
       } catch {
         lose()
-        switch error {
-        case .refused(let refusal):
+        if case .refused(let refusal) = error {
           backOff.exhaust()
           if purpose == .prompt { peerHandler.refused(by: member, refusal) }
-          outage.begins("it refuses: \(refusal.message)")
-        case .unreachable(let reason): outage.begins(reason)
         }
+        debugLog?.write(
+          "cannot open a connection to a member", details(url) + [.init("reason", error.reason)])
+        outage.begins(error.reason)
       }
       if runningURLs() != nil, await pause.sleep(for: backOff.next()) { backOff.reset() }
     }
@@ -322,10 +346,10 @@ final class PeerConnection: @unchecked Sendable {
     shared.withLock { $0.phase == .stopped ? nil : $0.urls }
   }
 
-  /// Opens the message stream, and sends frames until it ends.
+  /// Opens the message stream, and sends frames until it ends. Returns why it has ended.
   private func runStream(_ connection: ClientConnection, to url: PeerURL, _ welcome: PeerWelcome)
     async
-    -> CallStatus
+    -> String
   {
     await withCheckedContinuation { continuation in
       loop.execute {
@@ -339,7 +363,7 @@ final class PeerConnection: @unchecked Sendable {
           return true
         }
         guard isRunning else {
-          return continuation.resume(returning: CallStatus(.cancelled, "the member stops"))
+          return continuation.resume(returning: "the member was removed, or this one stops")
         }
         (self.unsentBytes, self.isStalled, self.isPinging) = (0, false, false)
         self.protocolNumber = welcome.protocolNumber
@@ -350,7 +374,7 @@ final class PeerConnection: @unchecked Sendable {
           onEnd: { [weak self] status in
             self?.pings?.cancel()
             self?.stream = nil
-            continuation.resume(returning: status)
+            continuation.resume(returning: self?.closeReason.take() ?? status.closeReason)
           })
         let interval = TimeAmount.milliseconds(PeerTimes.pingInterval.milliseconds)
         self.pings = self.loop.scheduleRepeatedTask(initialDelay: .zero, delay: interval) { _ in
@@ -411,4 +435,9 @@ final class PeerConnection: @unchecked Sendable {
         ))
     }
   }
+}
+
+extension CallStatus {
+  /// Why a stream between members has ended, for the log.
+  var closeReason: String { message.isEmpty ? "the stream ended with status \(code)" : message }
 }

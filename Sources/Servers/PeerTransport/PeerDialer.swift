@@ -13,6 +13,13 @@ final class PeerDialer: Sendable {
     case unreachable(String)
     /// The peer has rejected this member.
     case refused(PeerRefusal)
+
+    var reason: String {
+      switch self {
+      case .unreachable(let reason): reason
+      case .refused(let refusal): "it refuses: \(refusal.message)"
+      }
+    }
   }
 
   let configuration: PeerConfiguration

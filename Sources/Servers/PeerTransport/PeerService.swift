@@ -197,6 +197,17 @@ final class PeerService: Sendable {
 
   private func beginMessages(_ call: ServerCall) {
     guard let identity = identify(call) else { return }
+    if let debugLog = configuration.debugLog {
+      let details: [MemberNotice.Detail] = [
+        .init("member", "\(identity.from)"), .init("address", call.peer.remoteAddress),
+      ]
+      debugLog.write("accepted a connection from a member", details)
+      call.onOutcome = { status in
+        debugLog.write(
+          "a connection from a member was closed", details + [.init("reason", status.closeReason)])
+      }
+    }
+
     IncomingMessageStream(
       call, from: identity.introduction, to: configuration.member, peerHandler: peerHandler,
       counters: counters.counters(of: identity.from)

@@ -14,6 +14,10 @@ struct LeaderWatch {
     case replaced(by: MemberID)
   }
 
+  /// The details of the last debug lines about the role and the members, which are repeated only if they change.
+  var loggedRole: [MemberNotice.Detail] = []
+  var loggedMembers: [MemberNotice.Detail] = []
+
   private var last = MemberID.none
   private var lostAt: MonotonicTime?
   private var hasReportedQuorumLoss = false

@@ -7,6 +7,8 @@ internal import Synchronization
 extension ReplicaThread {
   /// Logs the loss or the change of the leader.
   func reportLeader(_ now: MonotonicTime) {
+    if let debugLog = shared.configuration.debugLog { logChanges(to: debugLog) }
+
     let change = leaderWatch.look(replica.leader, hasMajority: reachesMajority, at: now)
     guard let change, !isRemoved, !shared.isStopping.load(ordering: .relaxed) else { return }
     shared.configuration.log(notice(of: change))
@@ -50,6 +52,80 @@ extension ReplicaThread {
         ])
     case .replaced(let leader):
       return MemberNotice(.information, "the leader has changed", [.init("leader", "\(leader)")])
+    }
+  }
+}
+
+// MARK: Debug lines
+
+extension ReplicaThread {
+  /// Logs the messages of elections in a batch that was received or sent, if the log level is `debug`.
+  func logElection(_ messages: [Message]) {
+    guard let debugLog = shared.configuration.debugLog else { return }
+    // A role may last less than a tick.
+    logChanges(to: debugLog)
+
+    for message in messages {
+      guard let (subject, details) = message.electionSummary else { continue }
+      let isSent = message.from == shared.id
+      let peer: MemberNotice.Detail =
+        isSent ? .init("to", "\(message.to)") : .init("from", "\(message.from)")
+      debugLog.write(
+        "\(isSent ? "sent" : "received") \(subject)",
+        [peer, .init("term", "\(message.term)")] + details)
+    }
+  }
+
+  /// Logs the role, the term, the leader and the members, if they have changed.
+  private func logChanges(to debugLog: DebugLog) {
+    let role: [MemberNotice.Detail] = [
+      .init("role", replica.role.name), .init("term", "\(replica.term)"),
+      .init("leader", replica.leader == .none ? "none" : "\(replica.leader)"),
+    ]
+    if role != leaderWatch.loggedRole {
+      leaderWatch.loggedRole = role
+      debugLog.write("the role, the term or the leader has changed", role + [lastEntryDetail])
+    }
+
+    let members: [MemberNotice.Detail] = [
+      .init("voters", memberList { !$0.isLearner }), .init("learners", memberList { $0.isLearner }),
+    ]
+    if members != leaderWatch.loggedMembers {
+      leaderWatch.loggedMembers = members
+      debugLog.write("the cluster has these members", members)
+    }
+  }
+
+  private func memberList(_ isIncluded: (ClusterMember) -> Bool) -> String {
+    replica.cluster.members.filter(isIncluded)
+      .map { "\($0.id)=\($0.peerURLs.joined(separator: ","))" }
+      .joined(separator: " ")
+  }
+}
+
+extension Message {
+  /// What this message is, if it belongs to an election.
+  fileprivate var electionSummary: (subject: String, details: [MemberNotice.Detail])? {
+    switch content {
+    case .voteRequest(let request):
+      let kind = request.isPreVote ? "pre-vote" : "vote"
+      return ("a \(kind) request", [.init("last-entry", "\(request.last)")])
+    case .voteResponse(let response):
+      let kind = response.isPreVote ? "pre-vote" : "vote"
+      return ("a \(kind) response", [.init("granted", "\(response.isGranted)")])
+    case .campaignNow: return ("a request to take over the leadership", [])
+    default: return nil
+    }
+  }
+}
+
+extension RaftNode.Role {
+  fileprivate var name: String {
+    switch self {
+    case .follower: "follower"
+    case .preCandidate: "pre-candidate"
+    case .candidate: "candidate"
+    case .leader: "leader"
     }
   }
 }
