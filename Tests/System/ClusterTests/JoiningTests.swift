@@ -40,6 +40,7 @@ struct JoiningTests {
       lines.firstIndex { $0.contains("the snapshot that the leader sent is in") })
     let ready = try #require(lines.firstIndex { $0.contains("ready to serve client requests") })
     #expect(state < ready)
+    #expect(!new.log.contains("the upgrade is final"))
     #expect(try await new.isReady("/readyz"))
   }
 

@@ -153,11 +153,12 @@ extension ReplicaThread {
     shared.peerDirectory.withLock { $0.update(cluster, timeline: timeline) }
     hasLearners = cluster.members.contains(where: \.isLearner)
     shared.noteAttributes()
-    if cluster.level > before.level {
+    // A member that receives its first data only learns the cluster's level.
+    if cluster.level > before.level, shared.hasData.load(ordering: .relaxed) {
       shared.configuration.log(
         MemberNotice(
           .information, "the upgrade is final, and a later feature level is in force",
-          [.init("level", "\(cluster.level)")]))
+          [.init("feature-level", "\(cluster.level)")]))
     }
     note(cluster)
     reportLostData(cluster, before)
