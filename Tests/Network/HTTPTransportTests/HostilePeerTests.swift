@@ -32,6 +32,21 @@ struct HostilePeerTests {
     #expect(raw.server.closesAfterFlush && raw.server.openStreams == 0)
   }
 
+  @Test(
+    "is told from one that cancels its streams after their responses", arguments: [false, true])
+  func resetAfterResponse(waitsForResponse: Bool) {
+    let raw = RawClient(echo())
+    let request = RawClient.request("/test.Echo/Bidi")
+    for number in 0..<UInt32(2 * TransportLimits.resetsPerSecond) {
+      let stream = 2 * number + 1
+      let call =
+        RawClient.frame(1, 4, stream, request) + RawClient.frame(0, 0, stream, [0, 0, 0, 0, 0])
+      raw.send(call, reads: waitsForResponse)
+      raw.send(RawClient.frame(3, 0, stream, [0, 0, 0, 8]))
+    }
+    #expect(raw.goAway?.text == (waitsForResponse ? nil : "too_many_resets"))
+  }
+
   @Test("that resets streams at a moderate rate is served")
   func slowReset() {
     let raw = RawClient(echo())

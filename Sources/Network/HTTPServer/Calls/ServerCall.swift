@@ -91,6 +91,8 @@ public final class ServerCall: @unchecked Sendable {
     /// Whether `input` holds a partial message or undelivered bytes.
     var hasInput = false
     var hasSentHeaders = false
+    /// Whether the start of the response has left the session.
+    var hasResponded = false
     /// Whether trailers follow the data in `output`.
     var endsWithTrailers = false
     var isDeferred = false

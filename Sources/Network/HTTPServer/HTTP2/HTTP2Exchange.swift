@@ -10,6 +10,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   let stream: Int32
   var output = SendQueue()
   private(set) var awaitsWritable = false
+  /// Whether the response is complete, or its start has been sent.
   private(set) var hasResponded = false
   private var request: HTTPRequest
   /// The memory reservation of a large request, possibly still pending, and later that of its response.
@@ -219,6 +220,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   }
 
   func read(upTo limit: Int) -> HTTP2Session.ReadResult {
+    hasResponded = true
     let count = output.byteCount
     if count > limit { return .bytes(limit) }
     if hasEnded { return .lastBytes(count) }

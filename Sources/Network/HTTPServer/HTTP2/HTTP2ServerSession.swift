@@ -243,6 +243,7 @@ final class HTTP2ServerSession: HTTP2Session {
   }
 
   private func read(_ call: ServerCall, upTo limit: Int) -> ReadResult {
+    call.state.hasResponded = true
     let count = call.state.unsentBytes
     if count > limit { return .bytes(limit) }
     if call.state.endsWithTrailers {
@@ -332,7 +333,7 @@ final class HTTP2ServerSession: HTTP2Session {
     case .call(let call):
       dropOutput(of: call)
       if !call.isFinished {
-        if resets.count(now()) { sendEnhanceYourCalm("too_many_resets") }
+        if !call.state.hasResponded { countEarlyReset() }
         count(call, endedWith: .cancelled)
         call.cancel(CallStatus(.cancelled, "context canceled"))
       }
@@ -342,9 +343,16 @@ final class HTTP2ServerSession: HTTP2Session {
       call.session = nil
     case .exchange(let exchange):
       bufferedBytes -= exchange.output.byteCount
-      if !exchange.hasResponded, resets.count(now()) { sendEnhanceYourCalm("too_many_resets") }
+      if !exchange.hasResponded { countEarlyReset() }
       exchange.close()
     }
+  }
+
+  /// Limits the streams that a client cancels before their response, because they cause work without counting as
+  /// concurrent streams (CVE-2023-44487). Cancelling later is the usual way to end a watch or a keep-alive.
+  private func countEarlyReset() {
+    // The streams of a lost connection are not the client's resets.
+    if failure == nil, resets.count(now()) { sendEnhanceYourCalm("too_many_resets") }
   }
 
   override func didReceivePing() {
