@@ -13,6 +13,7 @@ final class ConnectionAcceptor: Sendable {
   private let mailboxes: [ObjectIdentifier: EventLoopMailbox]
   private let descriptors: DescriptorReserve
   let tls: ReloadingServerTLS?
+  let limitNotices = NoticeThrottle()
 
   init(
     configuration: ServerConfiguration, mailboxes: [ObjectIdentifier: EventLoopMailbox],
@@ -40,11 +41,10 @@ final class ConnectionAcceptor: Sendable {
   }
 
   /// Creates the monitor that disconnects a client that stops reading.
-  func delivery(to channel: any Channel, at peer: PeerIdentity) -> StalledClientMonitor {
-    let (metrics, onProblem) = (configuration.metrics, configuration.onConnectionProblem)
-    return StalledClientMonitor(channel, budget: budget) {
+  func delivery(to channel: any Channel, _ log: ConnectionLog) -> StalledClientMonitor {
+    StalledClientMonitor(channel, budget: budget) { [metrics = configuration.metrics] in
       metrics.stalledConnections.add(1, ordering: .relaxed)
-      onProblem?("\(peer.remoteAddress) does not read its pending responses")
+      log.closing(atLimit: "the client does not read its pending responses")
     }
   }
 
@@ -89,6 +89,7 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
 
   private let acceptor: ConnectionAcceptor
   private let channel: any Channel
+  private let log: ConnectionLog
   private var received = ByteBuffer()
   private var timer: ConnectionTimers.Timer?
   private var isDone = false
@@ -99,14 +100,17 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
   init(acceptor: ConnectionAcceptor, channel: any Channel) {
     self.acceptor = acceptor
     self.channel = channel
+    log = ConnectionLog(channel, acceptor)
   }
 
   func handlerAdded(context: ChannelHandlerContext) {
     let metrics = acceptor.configuration.metrics
     metrics.acceptedConnections.add(1, ordering: .relaxed)
     metrics.openConnections.add(1, ordering: .relaxed)
-    context.channel.closeFuture.whenComplete { _ in
+    log.opened()
+    context.channel.closeFuture.whenComplete { [log] _ in
       metrics.openConnections.subtract(1, ordering: .relaxed)
+      log.closed()
     }
     guard acceptor.registry.add(self) else {
       acceptor.registry.remove(self)
@@ -115,7 +119,8 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
     }
     let timeout = TimeAmount.lasting(acceptor.configuration.handshakeSeconds)
     let channel = channel
-    timer = acceptor.mailbox(for: context.eventLoop).timers.set(for: .now() + timeout) {
+    timer = acceptor.mailbox(for: context.eventLoop).timers.set(for: .now() + timeout) { [log] in
+      log.closing(because: "the client sent no request in time")
       channel.close(promise: nil)
     }
   }
@@ -129,6 +134,7 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
     guard !isDone, event as? ChannelEvent == .inputClosed else {
       return context.fireUserInboundEventTriggered(event)
     }
+    log.closingByClient()
     let channel = channel
     // The input is already closed, so closing the output closes the channel.
     acceptor.mailbox(for: channel.eventLoop).closeScheduler.wait {
@@ -137,6 +143,7 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
+    log.closing(after: error)
     if isClientGone(error) { return }
     acceptor.tls?.report(error, on: channel)
     context.close(promise: nil)
@@ -161,6 +168,7 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
     isDone = true
     leave()
     guard let peer = peerIdentity(context) else {
+      log.closing(because: "the client's certificate is not valid")
       context.close(promise: nil)
       return
     }
@@ -170,11 +178,11 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
       if peer.isSecure { try pipeline.addHandler(EncryptedOutput(channel), position: .first) }
       if isHTTP2 {
         let handler = HTTP2ServerHandler(
-          channel: channel, acceptor: acceptor, peer: peer, mailbox: mailbox)
+          channel: channel, acceptor: acceptor, peer: peer, mailbox: mailbox, log: log)
         try pipeline.addHandler(handler, position: .after(self))
       } else {
         let handler = HTTP1ServerHandler(
-          channel: channel, acceptor: acceptor, peer: peer, mailbox: mailbox)
+          channel: channel, acceptor: acceptor, peer: peer, mailbox: mailbox, log: log)
         try pipeline.addHandlers(
           [HTTP1RequestReader(handler, peer), handler], position: .after(self))
       }
@@ -191,7 +199,7 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
 
   /// Returns the client's identity, or nil if its certificate is no longer valid.
   private func peerIdentity(_ context: ChannelHandlerContext) -> PeerIdentity? {
-    let address = channel.remoteAddress.map(Self.describe) ?? ""
+    let address = log.address
     guard let tls = acceptor.tls else { return PeerIdentity(remoteAddress: address) }
     guard
       let handler = try? context.pipeline.syncOperations.handler(type: NIOSSLServerHandler.self)
@@ -199,15 +207,6 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
       return acceptor.configuration.acceptsPlainText ? PeerIdentity(remoteAddress: address) : nil
     }
     return tls.client(of: handler, on: channel, at: address)
-  }
-
-  private static func describe(_ address: SocketAddress) -> String {
-    guard var host = address.ipAddress, let port = address.port else {
-      return address.pathname ?? ""
-    }
-    // A dual-stack listener sees IPv4-mapped IPv6 addresses (RFC 4291, section 2.5.5.2).
-    if host.hasPrefix("::ffff:"), host.contains(".") { host.removeFirst(7) }
-    return Endpoint.tcp(host: host, port: port).description
   }
 
   private func leave() {

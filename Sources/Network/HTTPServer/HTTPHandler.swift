@@ -138,13 +138,6 @@ public final class HTTPResponder: @unchecked Sendable {
     finish()?.abort()
   }
 
-  /// Makes the client open a new connection for later requests, which a load balancer can route to another server. Call
-  /// it before the response starts. Other requests on the connection continue.
-  public func retireConnection() {
-    mailbox.assertInEventLoop()
-    sink?.retireConnection()
-  }
-
   /// Detaches and returns the sink, and releases the callbacks and the memory reservation.
   private func finish() -> (any HTTPResponseSink)? {
     defer { (sink, onCancel, onWritable, allowance) = (nil, nil, nil, nil) }
@@ -185,7 +178,6 @@ protocol HTTPResponseSink: AnyObject {
   func end()
   /// Ends the response so that the client sees that it is incomplete.
   func abort()
-  func retireConnection()
   /// Holds a memory reservation until the response has been sent.
   func keep(_ room: RequestAllowance)
 }

@@ -157,6 +157,14 @@ public final class HTTPServer: Sendable {
     }
   }
 
+  /// Makes clients prefer other servers, until `takeClientsBack` (ADR 41). Thread-safe.
+  ///
+  /// HTTP/2 connections get GOAWAY, and their open requests go on. New connections are served, but gRPC's load balancers
+  /// learn of them late. A response with 503 or `CallStatus.sentAway` asks its client to leave again.
+  package func sendClientsAway() { connections.sendAway() }
+
+  package func takeClientsBack() { connections.takeBack() }
+
   /// Stops listening, sends GOAWAY, waits for open calls up to `graceSeconds`, and closes.
   public func shutdown(graceSeconds: Double = 5) async {
     if isClosed.exchange(true, ordering: .relaxed) { return }
@@ -166,7 +174,7 @@ public final class HTTPServer: Sendable {
     if ownsGroup { try? await group.shutdownGracefully() }
   }
 
-  /// Closes the listeners, asks clients to leave, and waits until their open requests have ended.
+  /// Sends clients away for good: closes the listeners too, and waits until the open requests have ended.
   package func drain(graceSeconds: Double) async {
     for listener in listeners.withLock({ $0 }) { try? await listener.close().get() }
     connections.shutdown()
@@ -179,55 +187,4 @@ public final class HTTPServer: Sendable {
       try? await Task.sleep(nanoseconds: 2_000_000)
     }
   }
-}
-
-final class ConnectionRegistry: Sendable {
-  private struct State {
-    var connections: [ObjectIdentifier: any ServerConnection] = [:]
-    var isShuttingDown = false
-  }
-
-  private let state = Mutex(State())
-
-  var count: Int { state.withLock { $0.connections.count } }
-
-  /// Adds a connection. Returns false if the server is shutting down, in which case the caller must close the
-  /// connection.
-  func add(_ connection: any ServerConnection) -> Bool {
-    state.withLock { state in
-      state.connections[ObjectIdentifier(connection)] = connection
-      return !state.isShuttingDown
-    }
-  }
-
-  func remove(_ connection: any ServerConnection) {
-    _ = state.withLock { $0.connections.removeValue(forKey: ObjectIdentifier(connection)) }
-  }
-
-  func shutdown() {
-    let all = state.withLock { state in
-      state.isShuttingDown = true
-      return Array(state.connections.values)
-    }
-    for connection in all { connection.beginShutdown() }
-  }
-
-  func endStalledRequests() {
-    for connection in state.withLock({ Array($0.connections.values) }) {
-      connection.endStalledRequests()
-    }
-  }
-
-  func closeAll() {
-    for connection in state.withLock({ Array($0.connections.values) }) { connection.closeNow() }
-  }
-}
-
-/// The server's handle on one connection. Thread-safe.
-protocol ServerConnection: AnyObject, Sendable {
-  /// Closes the connection once its open calls have ended.
-  func beginShutdown()
-  /// Rejects requests whose upload has stalled.
-  func endStalledRequests()
-  func closeNow()
 }

@@ -37,6 +37,11 @@ public struct ServerConfiguration: Sendable {
   public var onTLSProblem: (@Sendable (String) -> Void)?
   /// Called on an event loop with the reason when a connection is rejected or dropped.
   public var onConnectionProblem: (@Sendable (String) -> Void)?
+  /// Called on an event loop with the client's address when a connection is opened or closed.
+  package var onConnectionEvent: (@Sendable (_ client: String, ConnectionEvent) -> Void)?
+  /// How long a new HTTP/2 connection waits for the server's SETTINGS while clients are sent away. It exceeds the 250 ms
+  /// after which gRPC tries the next address, and is below the dial timeouts of clients that ask this server.
+  package var settingsDelaySeconds = 0.5
   /// The number of file descriptors reserved for files, scaled down if the process limit is below 1,024.
   public var reservedDescriptors = TransportLimits.reservedDescriptors
   /// The maximum size of a request body. A gRPC message may be `ProtocolLimits.messageOverheadBytes` longer.

@@ -53,10 +53,21 @@ struct RunningServer: Sendable {
       // Skip the exit handlers, which would destroy state that other threads still use.
       terminate(code: 1)
     }
+    let transport = TransportMetrics()
+    let memory = ResourceLimits.present.budgetBytes
+    let server = HTTPServer(
+      eventLoops: ResourceLimits.present.threads,
+      heldBytes: min(TransportLimits.heldResponseBytes, memory / 8),
+      requestBytes: min(TransportLimits.heldRequestBytes, memory / 16),
+      wholeResponseBytes: memory * 3 / 16,
+      metrics: transport)
     configuration.onRemoved = {
       logger.critical("the member has been permanently removed from the cluster; it stops")
-      // Exit with 0, as etcd does, so that a supervisor that restarts on failure leaves the member stopped.
-      _exit(0)
+      Task {
+        await server.drain(graceSeconds: Self.lastResponseSeconds)
+        // Exit with 0, as etcd does, so that a supervisor that restarts on failure leaves the member stopped.
+        terminate(code: 0)
+      }
     }
     let discovery = ClusterDiscovery(settings: settings, logger: logger)
     configuration.fetchMemberLists = { await discovery.memberLists(at: $0).responses.map(\.list) }
@@ -77,9 +88,12 @@ struct RunningServer: Sendable {
       health.report([CrashGuard.problem], from: .crashes)
     }
     let member = try Member.start(configuration: configuration)
+    // This observer precedes those of the APIs, or clients would reopen their streams here.
+    member.observeAvailability { isAvailable in
+      if isAvailable { server.takeClientsBack() } else { server.sendClientsAway() }
+    }
     let recovery = RecoveryMonitor(member, settings, health)
     let metrics = MetricRegistry()
-    let transport = TransportMetrics()
     var api = settings.api
     api.onSlowRequest = { slow in
       logger.warning("a request took long", metadata: slow.metadata)
@@ -99,13 +113,6 @@ struct RunningServer: Sendable {
     let services = EtcdServices(
       member: member, configuration: api, authenticator: authenticator, rules: keyAuthorizer,
       metrics: metrics, transport: transport)
-    let memory = ResourceLimits.present.budgetBytes
-    let server = HTTPServer(
-      eventLoops: ResourceLimits.present.threads,
-      heldBytes: min(TransportLimits.heldResponseBytes, memory / 8),
-      requestBytes: min(TransportLimits.heldRequestBytes, memory / 16),
-      wholeResponseBytes: memory * 3 / 16,
-      metrics: transport)
     let lag = Histogram()
     metrics.histogram(
       "keelson_event_loop_lag_seconds",
@@ -177,9 +184,7 @@ struct RunningServer: Sendable {
     configuration.keepalive = settings.keepalive
     configuration.httpIdleSeconds = settings.httpRequestSeconds
     configuration.metrics = transport
-    configuration.onConnectionProblem = { [logger] problem in
-      logger.warning("a connection was closed", metadata: ["reason": "\(problem)"])
-    }
+    configuration.logConnections(to: logger)
     for point in ListenerGroup.all(settings.metricsURLs) {
       try await listen(on: point, for: "metrics", kind: "metrics", configuration, settings)
     }

@@ -140,6 +140,7 @@ final class APIContext: Sendable {
     _ command: Command, by author: CommandAuthor, for call: ServerCall,
     _ completion: @escaping @Sendable (CommandResult) -> Void
   ) {
+    if member.isUnavailable { return call.finish(.sentAway) }
     var author = author
     if isMirrorCopy {
       // A mirror does not know the authors of its changes, so none is recorded.
@@ -169,13 +170,17 @@ final class APIContext: Sendable {
     // A single voter needs no ReadIndex round, so stay on the event loop.
     if member.servesReadsLocally { return body() }
     if member.isLearner { return call.finish(.notForLearner) }
+    if member.isUnavailable {
+      meters.failedReadIndexes.add()
+      return call.finish(.sentAway)
+    }
     member.linearizableRead { result in
       call.execute {
         switch result {
         case .success: body()
         case .failure(let error):
           self.meters.failedReadIndexes.add()
-          if case .timeout = error { self.meters.slowReadIndexes.add() }
+          if error == .timeout || error == .noLeader { self.meters.slowReadIndexes.add() }
           call.finish(CallStatus(error))
         }
       }

@@ -1,4 +1,5 @@
 internal import KeelsonAccess
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonMVCC
 internal import KeelsonPrimitives
@@ -115,7 +116,7 @@ extension CallStatus {
   init(_ error: ProposalError) {
     switch error {
     case .stopped: self = .stopped
-    case .noLeader: self = .noLeader
+    case .noLeader: self = .sentAway
     case .tooManyRequests: self = .tooManyRequests
     case .requestTooLarge: self = .requestTooLarge
     case .batchesUnsupported:

@@ -57,8 +57,8 @@ public struct EtcdServices: Sendable {
     context.auditing?.observe(&router)
     // The audit event names the token's user, so a call waits for its token before it is audited.
     context.awaitNewTokens(in: &router)
-    member.observeLeader { [streams] hasLeader in
-      if !hasLeader { streams.endStreamsRequiringLeader() }
+    member.observeAvailability { [streams] isAvailable in
+      if !isAvailable { streams.sendAway() }
     }
     member.observeQuarantine { [streams] in streams.endStreamsServingData() }
     calls = router

@@ -24,7 +24,10 @@ final class StatusPages: HTTPHandler {
     scrapes = ScrapeQueue(metrics)
     self.recentMetrics = recentMetrics
     linearizableRead = SharedHealthCheck(timeout: member.configuration.requestTimeout) { done in
-      member.probeRead { done($0.map { CallStatus($0).message }) }
+      member.probeRead { error in
+        let status = error == .noLeader ? .noLeader : error.map { CallStatus($0) }
+        done(status?.message)
+      }
     }
     healthSuccesses = metrics.counter(
       "etcd_server_health_success", help: "Requests to /health that found no problem.")

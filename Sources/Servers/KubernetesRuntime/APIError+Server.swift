@@ -25,7 +25,7 @@ extension APIError {
   package static let crdChanged = retryable(
     503, "ServiceUnavailable", "the CustomResourceDefinition has changed during the request")
 
-  /// The error for a new watch on a member that is cut off from the majority.
+  /// The error of a member that sends its clients away.
   package static let noLeader = retryable(503, "ServiceUnavailable", "etcdserver: no leader")
 
   /// The error for a full queue or a reached concurrency limit.
@@ -75,6 +75,7 @@ extension APIError {
           + "and run `keelsonctl upgrade finalize`")
     case .tooManyRequests: self = .tooManyRequests
     case .stopped: self = .stopping
+    case .noLeader: self = .noLeader
     case .timeout, .leaderChanged, .connectionLost:
       self = APIError(
         504, "Timeout",

@@ -54,12 +54,6 @@ extension Member {
     membership.moveLeader(to: member, completion)
   }
 
-  /// Registers an observer that gets false after three election timeouts without a leader or when
-  /// the replica hangs, and true when there is a leader again. It must not block.
-  public func observeLeader(_ observer: @escaping @Sendable (Bool) -> Void) {
-    shared.leaderObservers.withLock { $0.append(observer) }
-  }
-
   /// Registers an observer that gets true once the member has joined and can serve clients (immediately if it already
   /// has), and false every few seconds until then. It runs on the caller's thread or the replica thread and must not
   /// block.

@@ -64,8 +64,6 @@ final class SharedMemberState: Sendable {
   private let routePublication = Mutex<Void>(())
   /// The followers' replication progress, while this member is the leader.
   let followers = Mutex<[FollowerProgress]>([])
-  /// Called when the member loses or regains a leader. See `Member.observeLeader`.
-  let leaderObservers = Mutex<[@Sendable (Bool) -> Void]>([])
   /// Called when the member's data becomes suspect. See `Member.observeQuarantine`.
   let quarantineObservers = Mutex<[@Sendable () -> Void]>([])
   /// Called until the member has joined its cluster. See `Member.observeJoining`.
@@ -161,6 +159,14 @@ final class SharedMemberState: Sendable {
       replica.leader == .none || !replica.isVoter || replica.isRecovering
         || !hasData.load(ordering: .relaxed) || isQuarantined.load(ordering: .acquiring),
       ordering: .relaxed)
+  }
+
+  /// Marks the member as leaderless on behalf of a replica that hangs. The next `publishPosition` undoes that.
+  func publishHang() {
+    leader.store(0, ordering: .relaxed)
+    serves.store(false, ordering: .releasing)
+    isServingLeader.store(false, ordering: .releasing)
+    isRestricted.store(true, ordering: .relaxed)
   }
 
   /// Starts a quarantine, which no hash comparison that is already running can lift.

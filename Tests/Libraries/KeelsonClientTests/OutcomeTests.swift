@@ -69,6 +69,20 @@ struct OutcomeTests {
     }
   }
 
+  @Test("a write that a member has sent away is repeated")
+  func sentAway() async throws {
+    let attempts = Shared(0)
+    let response = { @Sendable (call: ServerCall, _: Bytes) in
+      let attempt = attempts.withLock { count in
+        count += 1
+        return count
+      }
+      if attempt == 1 { call.finish(.sentAway) } else { call.finish(Bytes()) }
+    }
+    try await withResponses(["KV/Put": response]) { client in try await client.put("k", "1") }
+    #expect(attempts.withLock { $0 } == 2)
+  }
+
   @Test("a lease that is granted after its task was cancelled is revoked")
   func lateGrant() async throws {
     let requested = AsyncStream<ServerCall>.makeStream()

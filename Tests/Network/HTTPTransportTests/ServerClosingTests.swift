@@ -54,10 +54,13 @@ struct ServerClosingTests {
     registry.shutdown()
     let channel = EmbeddedChannel(loop: loop)
     let peer = PeerIdentity(remoteAddress: "test")
+    let log = ConnectionLog(channel, acceptor)
     let handler: any ChannelHandler =
       isHTTP2
-      ? HTTP2ServerHandler(channel: channel, acceptor: acceptor, peer: peer, mailbox: mailbox)
-      : HTTP1ServerHandler(channel: channel, acceptor: acceptor, peer: peer, mailbox: mailbox)
+      ? HTTP2ServerHandler(
+        channel: channel, acceptor: acceptor, peer: peer, mailbox: mailbox, log: log)
+      : HTTP1ServerHandler(
+        channel: channel, acceptor: acceptor, peer: peer, mailbox: mailbox, log: log)
     try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
     try channel.pipeline.syncOperations.addHandler(handler)
     #expect(registry.count == 1)

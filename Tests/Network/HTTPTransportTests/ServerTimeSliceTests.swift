@@ -32,7 +32,7 @@ struct ServerTimeSliceTests {
         budget: ResponseBudget(limit: .max))
       let handler = HTTP2ServerHandler(
         channel: channel, acceptor: acceptor, peer: PeerIdentity(remoteAddress: "test"),
-        mailbox: mailbox)
+        mailbox: mailbox, log: ConnectionLog(channel, acceptor))
       try channel.pipeline.syncOperations.addHandler(handler)
       try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
       // Exchanges the SETTINGS of both sides.

@@ -2,6 +2,7 @@ import Foundation
 import KeelsonEtcdProtocol
 import KeelsonHTTPTransport
 import KeelsonProcessHarness
+import KeelsonTestSupport
 import SwiftProtobuf
 import Testing
 
@@ -15,8 +16,8 @@ struct QuorumLossTests {
     let cluster = try TestCluster()
     try await cluster.bootstrap()
     let leader = try await cluster.leader()
-    let client = try await leader.client()
-    _ = try await client.put("key", "value")
+    let first = try await leader.client()
+    _ = try await first.put("key", "value")
     // The read with which the member has joined may have been slow.
     let slowReads = try #require(await leader.metric("etcd_server_slow_read_indexes_total"))
     let others = cluster.nodes.filter { $0.name != leader.name }
@@ -25,11 +26,15 @@ struct QuorumLossTests {
     let range = Etcdserverpb_RangeRequest.with { $0.key = Data("key".utf8) }
     var stale = range
     stale.serializable = true
-    async let read = refusal { _ = try await client.range(range) }
-    async let write = refusal { _ = try await client.put("key", "another") }
+    async let read = refusal { _ = try await first.range(range) }
+    async let write = refusal { _ = try await first.put("key", "another") }
     let (readError, writeError) = await (read, write)
-    #expect(readError == "etcdserver: request timed out")
-    #expect(writeError == "etcdserver: request timed out")
+    #expect(readError == "there is no connection available")
+    // The write is in the log, unless the leader had already stepped down.
+    let mayBeApplied = writeError == "etcdserver: request timed out"
+    #expect(mayBeApplied || writeError == readError)
+    // The member has sent the first connection away.
+    let client = try await leader.client()
     #expect(try await client.range(stale).kvs.first?.value == Data("value".utf8))
     let reading = Etcdserverpb_TxnRequest.with { $0.success = [.with { $0.requestRange = stale }] }
     let found = try await client.commit(reading).responses.first?.responseRange
@@ -39,10 +44,10 @@ struct QuorumLossTests {
     #expect(try await leader.metric("etcd_server_has_leader") == 0)
 
     for node in others { node.process?.signal(SIGCONT) }
-    _ = try await cluster.leader()
+    try await waitUntil("the member to be ready") { try await leader.isReady("/readyz") }
     let after = try await client.range(range).kvs.first?.value
     // As in etcd, a write that timed out may or may not have taken effect.
-    #expect(after == Data("value".utf8) || after == Data("another".utf8))
+    #expect(after == Data("value".utf8) || mayBeApplied && after == Data("another".utf8))
     _ = try await client.put("key", "third")
     #expect(try await client.range(range).kvs.first?.value == Data("third".utf8))
     #expect(try await leader.metric("etcd_server_has_leader") == 1)

@@ -27,6 +27,9 @@ extension KeelsonError {
 
   /// The error for a call that ended with `status` on the connection to `endpoint`.
   init(_ status: CallStatus, endpoint: String) {
+    // A member that sends its clients away words that for etcd's Go client.
+    let isSentAway = status == CallStatus(.unavailable, "there is no connection available")
+    let status = isSentAway ? CallStatus(.unavailable, "etcdserver: no leader") : status
     // A member appends the group that is full to etcd's message.
     let known = status.message.hasPrefix(Self.spaceExceeded) ? Self.spaceExceeded : status.message
     let code = Self.codesByMessage[known] ?? Self.codesByStatus[status.code] ?? .unknown

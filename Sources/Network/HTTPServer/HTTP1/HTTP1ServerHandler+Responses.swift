@@ -29,6 +29,8 @@ extension HTTP1ServerHandler: HTTPResponseSink {
     isStreamed = bodyLength == nil
     isChunked = isStreamed && knowsChunks && allowsBody && status != 101
     if !allowsBody { lacksBody = true }
+    // The client would repeat its request on this connection, where a load balancer has no choice.
+    if status == 503, acceptor.registry.isSendingAway { askClientToLeave() }
     // For HTTP/1.0 clients, only closing the connection ends a streamed body.
     if isShuttingDown || isStreamed && !knowsChunks { keepsAlive = false }
     let room = 512 + headers.byteCount + 4 * headers.count
@@ -195,8 +197,6 @@ extension HTTP1ServerHandler: HTTPResponseSink {
   }
 
   func keep(_ room: RequestAllowance) { allowance = room }
-
-  func retireConnection() { isShuttingDown = true }
 
   func abort() {
     output.removeAll()

@@ -25,6 +25,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   private let peer: PeerIdentity
   let mailbox: EventLoopMailbox
   let delivery: StalledClientMonitor
+  private let log: ConnectionLog
   /// The request handler, stored separately so that each request need not copy the large configuration struct.
   private let http: (any HTTPHandler)?
   let metrics: TransportMetrics
@@ -75,13 +76,14 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
 
   init(
     channel: any Channel, acceptor: ConnectionAcceptor, peer: PeerIdentity,
-    mailbox: EventLoopMailbox
+    mailbox: EventLoopMailbox, log: ConnectionLog
   ) {
     self.channel = channel
     self.acceptor = acceptor
     self.peer = peer
     self.mailbox = mailbox
-    delivery = acceptor.delivery(to: channel, at: peer)
+    self.log = log
+    delivery = acceptor.delivery(to: channel, log)
     http = acceptor.configuration.http
     metrics = acceptor.configuration.metrics
     bodyLimit = acceptor.configuration.bodyLimit
@@ -118,6 +120,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     if event as? ChannelEvent == .inputClosed {
+      log.closingByClient()
       delivery.hasClientEnded = true
       mailbox.closeScheduler.wait {
         // A client that has only half-closed can still receive a complete response.
@@ -128,6 +131,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
+    log.closing(after: error)
     if isClientGone(error) { return }
     guard error is HTTPParserError || error is ByteToMessageDecoderError else {
       context.close(promise: nil)
@@ -316,6 +320,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
 
   /// Rejects a request without reading the rest of it, and closes the connection.
   private func refuse(_ status: Int, _ body: Bytes, contentType: ByteString = "text/plain") {
+    log.closing(because: "a request was rejected with \(status)")
     keepsAlive = false
     state = .refusing
     (self.body, allowance) = ([], nil)
@@ -341,6 +346,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
       if isTakingPipelined { return }
       takePipelined()
     } else {
+      log.closing(because: "the connection was not kept alive after a response")
       finishConnection()
     }
     reader?.resume()
@@ -372,8 +378,10 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
       self.timer = nil
       guard let start = self.waitsSince else { return }
       let rest = start + self.idleTimeout - .now()
+      guard rest <= .zero else { return self.scheduleIdleCheck(after: rest) }
+      self.log.closing(because: "the client sent no request in time")
       // Close gracefully, because a large response may still be in transit.
-      if rest <= .zero { self.finishConnection() } else { self.scheduleIdleCheck(after: rest) }
+      self.finishConnection()
     }
   }
 
@@ -385,9 +393,15 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     delivery.finish()
   }
 
+  /// Makes the current or next response the last one.
+  func askClientToLeave() {
+    log.closingOnRequest()
+    isShuttingDown = true
+  }
+
   func beginShutdown() {
     channel.eventLoop.execute {
-      self.isShuttingDown = true
+      self.askClientToLeave()
       guard case .idle = self.state else { return }
       if self.delivery.hasRest || self.acceptor.tls != nil {
         self.finishConnection()

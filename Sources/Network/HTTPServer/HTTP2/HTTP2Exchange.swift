@@ -179,6 +179,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   func begin(status: Int, headers: Headers, bodyLength: Int?) {
     guard let session, !hasBegun else { return }
     hasBegun = true
+    if status == 503 { session.hasRefusedRequest = true }
     var fields = status == 200 ? Self.success : [(ByteString(":status"), ByteString(status))]
     fields.append(headers)
     let allowsBody = status != 204 && status != 304
@@ -201,8 +202,6 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   }
 
   func keep(_ room: RequestAllowance) { allowance = room }
-
-  func retireConnection() { session?.refuseNewStreams() }
 
   func abort() {
     // Do not count this reset against the client's rate limit.

@@ -22,6 +22,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
   private let isSecure: Bool
   private let delivery: StalledClientMonitor
   private let readScheduler: ReadScheduler
+  private let log: ConnectionLog
   private var context: ChannelHandlerContext?
   private var wake: ConnectionTimers.Timer?
   private var wakeAt = NIODeadline.distantFuture
@@ -30,6 +31,8 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
   private var isLeaving = false
   /// Whether the connection has yielded the event loop, and is queued to continue writing.
   private var waitsForSlice = false
+  /// Runs while the server's SETTINGS are held back. gRPC sends no call on a connection before it has them.
+  private var settingsDelay: ConnectionTimers.Timer?
 
   /// The number of bytes passed to the session at a time, because it cannot be paused.
   private static let readBytes = 8_192
@@ -41,7 +44,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
 
   init(
     channel: any Channel, acceptor: ConnectionAcceptor, peer: PeerIdentity,
-    mailbox: EventLoopMailbox
+    mailbox: EventLoopMailbox, log: ConnectionLog
   ) {
     self.channel = channel
     registry = acceptor.registry
@@ -52,14 +55,21 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
     session = HTTP2ServerSession(
       configuration: acceptor.configuration, peer: peer, mailbox: mailbox, budget: acceptor.budget,
       requests: acceptor.requests)
-    delivery = acceptor.delivery(to: channel, at: peer)
+    self.log = log
+    delivery = acceptor.delivery(to: channel, log)
     readScheduler = ReadScheduler(channel, mailbox)
   }
 
   func handlerAdded(context: ChannelHandlerContext) {
     self.context = context
     session.connection = self
-    if !registry.add(self) { beginShutdown() }
+    guard registry.add(self) else { return beginShutdown() }
+    guard registry.isSendingAway else { return }
+    let end = NIODeadline.now() + .lasting(session.configuration.settingsDelaySeconds)
+    settingsDelay = mailbox.timers.set(for: end) {
+      self.settingsDelay = nil
+      self.flush()
+    }
   }
 
   func handlerRemoved(context: ChannelHandlerContext) {
@@ -98,6 +108,16 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
   private func flush(isInSlice: Bool) {
     mailbox.assertInEventLoop()
     guard let context, !isClosing, !waitsForSlice else { return }
+    if settingsDelay != nil {
+      // A client that has sent a request has already chosen this server.
+      guard session.openStreams > 0 || session.isOver || session.closesAfterFlush else { return }
+      endSettingsDelay()
+    }
+    if session.hasRefusedRequest {
+      session.hasRefusedRequest = false
+      if registry.isSendingAway { askClientToLeave() }
+    }
+
     var written = 0
     let limit = writeLimit
     while channel.isWritable, session.produce(limit: limit) {
@@ -148,6 +168,11 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
     // A write can re-enter `flush`, which may already have closed the connection.
     if isClosing { return }
     isClosing = true
+    if let limit = session.failure ?? session.exceededLimit {
+      log.closing(atLimit: limit)
+    } else {
+      log.closing(because: "the client sent GOAWAY, or violated HTTP/2")
+    }
     if session.failure != nil { channel.close(promise: nil) } else { leave() }
     session.connectionLost()
   }
@@ -159,13 +184,17 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    if event as? ChannelEvent == .inputClosed { leave() }
+    if event as? ChannelEvent == .inputClosed {
+      log.closingByClient()
+      leave()
+    }
     context.fireUserInboundEventTriggered(event)
   }
 
   func channelInactive(context: ChannelHandlerContext) {
     isClosing = true
     mailbox.timers.cancel(wake)
+    endSettingsDelay()
     registry.remove(self)
     delivery.end()
     session.connectionLost()
@@ -174,6 +203,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
+    log.closing(after: error)
     if isClientGone(error) { return }
     context.close(promise: nil)
   }
@@ -193,15 +223,37 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
     flush()
   }
 
-  func beginShutdown() {
+  func sendAway() {
     channel.eventLoop.execute {
-      self.session.announceShutdown()
+      self.askClientToLeave()
       self.flush()
     }
+  }
+
+  func beginShutdown() { sendAway() }
+
+  func takeBack() {
+    channel.eventLoop.execute {
+      self.endSettingsDelay()
+      self.flush()
+    }
+  }
+
+  /// Sends GOAWAY twice, so that the requests in transit are still served.
+  private func askClientToLeave() {
+    if session.isShuttingDown { return }
+    log.closingOnRequest()
+    endSettingsDelay()
+    session.announceShutdown()
     channel.eventLoop.scheduleTask(in: Self.shutdownNotice) {
       self.session.refuseNewStreams()
       self.flush()
     }
+  }
+
+  private func endSettingsDelay() {
+    mailbox.timers.cancel(settingsDelay)
+    settingsDelay = nil
   }
 
   func endStalledRequests() {

@@ -61,6 +61,7 @@ extension HTTP2ServerSession {
 
   func finish(_ call: ServerCall, _ status: CallStatus, _ trailers: Headers) {
     count(call, endedWith: status.code)
+    if status.code == .unavailable, status == .sentAway { hasRefusedRequest = true }
     let isPlain = status.code == .ok && status.message.isEmpty && trailers.isEmpty
     if call.state.hasSentHeaders {
       if !isPlain { call.trailers = .grpcTrailers(status, trailers) }

@@ -43,6 +43,10 @@ final class HTTP2ServerSession: HTTP2Session {
   /// The deadline for the rest of an incomplete frame or header block.
   var frameDeadline: NIODeadline?
   var isShuttingDown = false
+  /// Whether a response has told the client to try another server. The owner resets it.
+  var hasRefusedRequest = false
+  /// The reason for ENHANCE_YOUR_CALM, once that is sent.
+  private(set) var exceededLimit: String?
 
   init(
     configuration: ServerConfiguration, peer: PeerIdentity, mailbox: EventLoopMailbox,
@@ -386,6 +390,7 @@ final class HTTP2ServerSession: HTTP2Session {
     if closesAfterFlush { return }
     submitGoAway(NGHTTP2_ENHANCE_YOUR_CALM, text)
     closesAfterFlush = true
+    exceededLimit = "the client exceeds a limit of HTTP/2: \(text)"
   }
 
   /// Cancels all calls, because the socket has closed.

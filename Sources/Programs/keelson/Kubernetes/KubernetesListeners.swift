@@ -52,9 +52,7 @@ struct KubernetesListeners {
     configuration.onTLSProblem = { [logger] problem in
       logger.warning("a TLS connection with a client failed", metadata: ["error": "\(problem)"])
     }
-    configuration.onConnectionProblem = { [logger] problem in
-      logger.warning("a connection was closed", metadata: ["reason": "\(problem)"])
-    }
+    configuration.logConnections(to: logger)
     return configuration
   }
 }

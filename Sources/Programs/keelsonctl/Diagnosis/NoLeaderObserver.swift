@@ -17,8 +17,10 @@ final class NoLeaderObserver: ClientObserver {
   private let settings: Settings
   private let calls = Mutex(Calls())
 
-  /// The initial delay before probing the members, and the initial probe timeout.
-  private static let timeout = Duration.milliseconds(400)
+  /// The initial delay before probing the members.
+  private static let delay = Duration.milliseconds(400)
+  /// The initial probe timeout. A member without a leader delays a new connection by half a second.
+  private static let timeout = Duration.milliseconds(800)
   /// The upper bound of both the delay and the probe timeout.
   private static let maxTimeout = Duration.seconds(10)
 
@@ -79,7 +81,8 @@ final class NoLeaderObserver: ClientObserver {
   /// - Returns: true when a call has completed; false if no call is in flight any more.
   private func hasSilence(since ended: UInt64) async -> Bool {
     var triesLeft = 3
-    var (pause, timeout) = (Self.timeout, Self.timeout)
+    var pause = Self.delay
+    var timeout = Self.timeout
     while true {
       try? await Task.sleep(for: pause)
       let (isOver, hasMoved) = calls.withLock { calls in

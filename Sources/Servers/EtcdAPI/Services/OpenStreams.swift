@@ -1,4 +1,5 @@
 internal import KeelsonHTTPServer
+internal import KeelsonHTTPTransport
 internal import Synchronization
 
 /// Tracks long-lived streams, so that a stopping server can end them instead of waiting for them.
@@ -64,12 +65,19 @@ final class OpenStreams: Sendable {
     }
   }
 
-  /// Ends the streams whose clients require a leader, so that they can fail over.
-  func endStreamsRequiringLeader() {
-    for call in entries.map(\.call) {
-      call.execute { if APIContext.requiresLeader(call) { call.finish(.noLeader) } }
+  /// Ends the streams that need the cluster, so that their clients resume them at another member.
+  ///
+  /// etcd's Go client would give up a watch that ends with `noLeader`, and a kube-apiserver would list everything again.
+  func sendAway() {
+    for call in entries.map(\.call) where Self.clusterMethods.contains(call.path) {
+      call.execute { call.finish(.sentAway) }
     }
   }
+
+  /// Snapshots and health checks are about this member, and the recipes end with their nested watches.
+  private static let clusterMethods = [
+    "/etcdserverpb.Watch/Watch", "/etcdserverpb.Lease/LeaseKeepAlive",
+  ]
 
   /// Ends the streams that serve stored data, because this member's data is corrupt.
   func endStreamsServingData() {

@@ -166,6 +166,7 @@ final class KubernetesCall: @unchecked Sendable {
   /// request is still authorized.
   func afterReadBarrier(_ body: @escaping @Sendable () -> Void) {
     if context.member.servesReadsLocally { return responder.perform(body) }
+    if context.member.isUnavailable { return responder.execute { self.reject(.noLeader) } }
     let startTime = RequestTimes.now
     context.member.linearizableRead { result in
       let revision = self.context.member.store.currentRevision
@@ -177,6 +178,7 @@ final class KubernetesCall: @unchecked Sendable {
         case .success: self.reauthorize(through: revision, then: body)
         case .failure(.tooManyRequests): self.reject(.tooManyRequests)
         case .failure(.stopped): self.reject(.stopping)
+        case .failure(.noLeader): self.reject(.noLeader)
         case .failure(let error):
           self.reject(.unavailable("the linearizable read failed: \(error)"))
         }

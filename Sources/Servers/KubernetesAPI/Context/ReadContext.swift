@@ -59,9 +59,9 @@ final class ReadContext: Sendable {
     webhooks = WebhookClient(store, metrics.webhooks, member.readers)
 
     // Without a leader, a watch would get no events, and its informer would serve stale objects.
-    member.observeLeader { [streams] hasLeader in
-      streams.refuseWatches(with: hasLeader ? nil : .noLeader)
-      if !hasLeader { streams.endWatches() }
+    member.observeAvailability { [streams] isAvailable in
+      streams.refuseWatches(with: isAvailable ? nil : .noLeader)
+      if !isAvailable { streams.endWatches() }
     }
     member.observeQuarantine { [streams] in streams.endWatches() }
   }

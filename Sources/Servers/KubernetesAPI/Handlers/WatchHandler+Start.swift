@@ -14,18 +14,12 @@ internal import KeelsonRequests
 extension WatchHandler {
   func start() throws(APIError) {
     call.assertOnLoop()
-    do throws(APIError) {
-      token = try context.streams.add { [weak self] in
-        guard let self else { return }
-        call.responder.execute { self.end() }
-      } onRecheck: { [weak self] in
-        guard let self else { return }
-        call.responder.execute { self.recheck() }
-      }
-    } catch {
-      // A client retries on the same connection, which would never reach a member that has a leader.
-      if error == .noLeader { call.responder.retireConnection() }
-      throw error
+    token = try context.streams.add { [weak self] in
+      guard let self else { return }
+      call.responder.execute { self.end() }
+    } onRecheck: { [weak self] in
+      guard let self else { return }
+      call.responder.execute { self.recheck() }
     }
     call.responder.onCancel = { self.close() }
     let requested: Revision? =

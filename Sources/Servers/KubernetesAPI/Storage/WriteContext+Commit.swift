@@ -26,6 +26,7 @@ extension WriteContext {
     _ changes: RecordTransaction, by author: ChangeAuthor?,
     completion: @escaping @Sendable (CommitOutcome, WriteTimings?) -> Void
   ) {
+    if member.isUnavailable { return completion(.failed(.noLeader), nil) }
     var transaction: TransactionOperation
     do throws(APIError) { transaction = try TransactionOperation(changes, in: store) } catch {
       return completion(.failed(error), nil)

@@ -1,60 +1,74 @@
 internal import Synchronization
 
-/// Detects a replica that has stopped ticking, usually because its disk hangs.
+/// Runs a member's `Availability`, and tells the observers when clients must leave.
 ///
-/// Such a replica cannot notice that the cluster goes on without it. So the watchdog marks the
-/// member as leaderless, which sends watches and clients to other members. It has a thread of its
-/// own, because all others may wait for the disk or for the store's lock. Thread-safe.
+/// A replica that hangs cannot notice that the cluster goes on without it. So the watchdog has a
+/// thread of its own, which waits neither for the disk nor for the store's lock. Thread-safe.
 final class ReplicaWatchdog: Sendable {
-  /// The shortest time without a tick that counts as a hang.
-  private static let secondsMin = 10
+  private struct State {
+    var availability: Availability
+    var observers: [@Sendable (_ isAvailable: Bool) -> Void] = []
+  }
 
-  /// The number of checks since the last tick. Nil if no tick is expected, as without peers.
-  /// Counting checks instead of time ignores a pause of the whole process.
-  private let missedChecks = Mutex<Int?>(nil)
-  private let missedChecksMax: Int
+  private let state: Mutex<State>
+  private let hasCause = Atomic<Bool>(false)
   private let wake = FutexSignal()
 
   init(electionTimeoutMilliseconds: Int) {
-    missedChecksMax = max(Self.secondsMin, 3 * electionTimeoutMilliseconds / 1_000)
+    let availability = Availability(electionTimeoutMilliseconds: electionTimeoutMilliseconds)
+    state = Mutex(State(availability: availability))
   }
 
-  var isHung: Bool { missedChecks.withLock { $0 ?? 0 } > missedChecksMax }
+  var isHung: Bool { state.withLock { $0.availability.cause == .hung } }
 
-  /// Records a tick of the replica, and returns whether it ends a hang.
-  func noteTick(expectsNext: Bool) -> Bool {
-    missedChecks.withLock { exchange(&$0, with: expectsNext ? 0 : nil) ?? 0 } > missedChecksMax
+  /// Whether clients are being sent away. Cost: one atomic load.
+  var isUnavailable: Bool { hasCause.load(ordering: .acquiring) }
+
+  func observe(_ observer: @escaping @Sendable (_ isAvailable: Bool) -> Void) {
+    state.withLock { $0.observers.append(observer) }
   }
 
-  /// Counts one second, and returns whether a hang starts with it.
-  /// - Parameter onHang: runs under the lock, so that the next tick can undo all that it did.
-  func check(isInstallingSnapshot: Bool, onHang: () -> Void) -> Bool {
-    missedChecks.withLock { count in
-      guard let missed = count, !isInstallingSnapshot else { return false }
-      count = missed + 1
-      guard missed == missedChecksMax else { return false }
-      onHang()
-      return true
+  /// Passes an event to the `Availability`, executes its action, and returns whether a hang has ended.
+  @discardableResult
+  func step(_ event: Availability.Event, _ shared: SharedMemberState) -> Bool {
+    // Actions run under the lock, so that those of two threads cannot overtake each other.
+    let (action, earlierCause) = state.withLock { state in
+      let earlierCause = state.availability.cause
+      let action = state.availability.step(event)
+      if action == .sendAway(.hung) { shared.publishHang() }
+      if let action {
+        // The observers come first, so that GOAWAY precedes the refusals.
+        for observer in state.observers { observer(action == .takeBack) }
+        hasCause.store(action != .takeBack, ordering: .releasing)
+      }
+      return (action, earlierCause)
     }
+    guard let action, action != .repeatSendAway else { return false }
+    shared.configuration.log(Self.notice(of: action))
+    return earlierCause == .hung
   }
 
-  /// Checks once a second until the member stops.
+  private static func notice(of action: Availability.Action) -> MemberNotice {
+    guard case .sendAway(let cause) = action else {
+      return MemberNotice(.information, "this member takes clients again")
+    }
+    // The other causes have log lines of their own.
+    let isHung = cause == .hung
+    let advice = isHung ? ": check its disk" : ""
+    return MemberNotice(
+      isHung ? .error : .information,
+      "this member sends its clients away, because \(cause.rawValue)\(advice)")
+  }
+
+  /// Runs the checks until the member stops.
   func run(_ shared: SharedMemberState) {
     while !shared.isStopping.load(ordering: .relaxed) {
       let isInstalling = shared.isInstallingSnapshot.load(ordering: .relaxed)
-      let hangs = check(isInstallingSnapshot: isInstalling) {
-        shared.leader.store(0, ordering: .relaxed)
-        shared.serves.store(false, ordering: .releasing)
-        shared.isServingLeader.store(false, ordering: .releasing)
-        shared.isRestricted.store(true, ordering: .relaxed)
-        for observer in shared.leaderObservers.withLock({ $0 }) { observer(false) }
-      }
-      // Log last, because the log file may be on the disk that hangs.
-      if hangs {
-        let line = "the replica hangs, so this member ends its watches: check its disk"
-        shared.configuration.log(MemberNotice(.error, line))
-      }
-      wake.wait(timeoutNanoseconds: 1_000_000_000)
+      step(.check(isInstallingSnapshot: isInstalling), shared)
+      // A member without peers only waits for the first one, and need not wake up as often.
+      let needsChecks = state.withLock { $0.availability.needsChecks }
+      let milliseconds = needsChecks ? Availability.checkMilliseconds : 1_000
+      wake.wait(timeoutNanoseconds: Int64(milliseconds) * 1_000_000)
     }
   }
 

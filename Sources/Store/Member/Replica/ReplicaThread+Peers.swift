@@ -26,7 +26,7 @@ extension ReplicaThread {
     let keepsTicking = needsTicks || !parked.isEmpty || removalDeadline != nil
     nextTick = keepsTicking ? now + shared.configuration.tickInterval : nil
     replica.step(.tick(now), into: &effects)
-    watchLeader()
+    reportAvailability()
     reportLeader(now)
     noteFollowers()
     admitParked(at: now)
@@ -47,25 +47,25 @@ extension ReplicaThread {
     shared.followers.withLock { $0 = followers }
   }
 
-  /// Notifies the observer after three election timeouts without a leader, as etcd does.
-  private func watchLeader() {
-    let timeoutTicks = 3 * shared.configuration.raftSettings.electionTicks
-    if shared.watchdog.noteTick(expectsNext: nextTick != nil) {
-      // The watchdog has told the other threads and the observers that there is no leader.
-      leaderlessTicks = timeoutTicks
+  /// What keeps this member from serving at present, if anything.
+  private var trouble: Availability.Cause? {
+    if isRemoved { return .removed }
+    return replica.leader == .none ? .leaderless : nil
+  }
+
+  /// Tells the watchdog that the replica runs, and whether it can serve.
+  private func reportAvailability() {
+    let hasHung = shared.watchdog.step(.report(trouble, expectsNext: nextTick != nil), shared)
+    if hasHung {
+      // The watchdog has told the other threads that there is no leader.
       shared.publishPosition(of: replica)
       shared.configuration.log(MemberNotice(.information, "the replica runs again"))
     }
-    if replica.leader == .none {
-      leaderlessTicks += 1
-      if leaderlessTicks == timeoutTicks {
-        for observer in shared.leaderObservers.withLock({ $0 }) { observer(false) }
-      }
-    } else {
-      if leaderlessTicks >= timeoutTicks {
-        for observer in shared.leaderObservers.withLock({ $0 }) { observer(true) }
-      }
-      leaderlessTicks = 0
+    guard shared.watchdog.isUnavailable else { return }
+    // These requests have had no effect, so their clients can repeat them at another member.
+    for submission in exchange(&parked, with: []) {
+      if case .propose = submission.kind { shared.counters.refused.add(1, ordering: .relaxed) }
+      submission.refuse(.noLeader)
     }
   }
 
@@ -91,6 +91,8 @@ extension ReplicaThread {
     if !contents.messages.isEmpty {
       replica.step(.messages(contents.messages, now), into: &effects)
       beginTicks(now)
+      // Take clients back before they can see that there is a leader.
+      if shared.watchdog.isUnavailable { reportAvailability() }
     }
     for peerEvents in contents.peerEvents {
       switch peerEvents {
@@ -173,6 +175,7 @@ extension ReplicaThread {
       isRemoved = true
       removalDeadline = nil
       shared.serves.store(false, ordering: .releasing)
+      reportAvailability()
     }
     invariant(
       shared.peers != nil || present.isSubset(of: [shared.id]),
@@ -197,6 +200,7 @@ extension ReplicaThread {
     isRemoved = true
     removalDeadline = now + .milliseconds(3 * shared.configuration.electionTimeoutMilliseconds)
     shared.serves.store(false, ordering: .releasing)
+    reportAvailability()
   }
 
   /// Shuts down a removed member. It cannot restart, because its own data records the removal.
