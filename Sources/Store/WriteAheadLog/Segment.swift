@@ -93,6 +93,13 @@ struct SegmentDirectory {
     }
   }
 
+  /// Deletes the files that are kept for reuse.
+  mutating func removeSpares() throws(FileError) {
+    while let spare = spares.popLast() {
+      try fileSystem.remove(pathOf(spare))
+    }
+  }
+
   /// Creates a durable segment file with room for `batchBytes` of records.
   ///
   /// The header is synced under a temporary name, so a file with a segment name always has a header. A log's first

@@ -40,7 +40,7 @@ extension WriteAheadLog {
   /// The index and term of the entry just before the log's first entry.
   public var base: (index: LogIndex, term: Term) { (contents.base, contents.baseTerm) }
 
-  /// Returns the index to pass to `truncatePrefix` to keep the newest `bytes` of records, rounded up to whole segments.
+  /// Returns the index to pass to `dropPrefix` to keep the newest `bytes` of records, rounded up to whole segments.
   /// Returns the base if the log is smaller than that. Cost: O(segments).
   public func lastIndex(beforeNewest bytes: Int) -> LogIndex {
     var kept = 0

@@ -7,7 +7,7 @@ public import KeelsonPrimitives
 /// crash the log holds either all or nothing of what one `sync` wrote. Reads see what is buffered too.
 ///
 /// After a failed write or sync, the state on disk is unknown, so every call throws `failed` until the log is reopened.
-/// One thread uses a log at a time.
+/// One thread uses a log at a time, but another may run its `LogWrite`.
 public final class WriteAheadLog {
   /// The segments in order; the last one is written to.
   var segments: [Segment]
@@ -18,22 +18,26 @@ public final class WriteAheadLog {
   /// The failure that made the log unusable, if any.
   var failure: String?
   /// The last entry, its term and the hard state, as of the last sync.
-  private(set) var durable: (index: LogIndex, term: Term, hardState: HardState)
+  var durable: (index: LogIndex, term: Term, hardState: HardState)
   let markFile: SyncMarkFile
   /// The last synced position that was written, or scheduled for writing, to the `sync.mark` file.
   var lastMark: SyncMark?
   /// Whether the recorded synced position (`lastMark`) covers all synced data.
   var isMarked: Bool
-  private var hasNewHardState = false
-  /// Whether the buffer has a truncation that is not yet durable.
-  private var hasTruncation = false
+  var hasNewHardState = false
+  /// The dropped segments whose files the next write removes.
+  var retired: [Segment] = []
+  /// The write that has begun, and whose result the log has not yet taken in.
+  public internal(set) var currentWrite: LogWrite?
+  /// Whether `removeSpares` has been called, and no write has removed the files yet.
+  public internal(set) var isRemovingSpares = false
   private var preparation: SegmentPreallocation?
   #if DEBUG || PLANTED_BUGS
     /// A deliberate bug that tests must detect.
     package var plantedBug: PlantedBug?
   #endif
   /// The file and offset of the last write since the log was opened, for tests that corrupt earlier data.
-  package private(set) var lastWrite: (path: String, offset: Int)?
+  package internal(set) var lastWrite: (path: String, offset: Int)?
 
   init(
     directory: SegmentDirectory, segments: [Segment], contents: EntryLocations,
@@ -74,14 +78,20 @@ public final class WriteAheadLog {
     for entry in entries { try append(entry) }
   }
 
+  /// Returns whether `append` would only buffer an entry, without syncing the earlier ones.
+  public func hasRoom(for entry: LogEntry) -> Bool {
+    buffer.count == 0 || buffer.count + entry.payload.count <= directory.configuration.batchBytes
+  }
+
   /// Buffers one entry, which must follow the last.
   public func append(_ entry: LogEntry) throws(LogError) {
-    try checkUsable()
+    try checkWritable()
     invariant(
       entry.index == lastIndex.next, "entry \(entry.index) follows entry \(lastIndex)")
     invariant(entry.payload.count <= 1 << 30, "a payload of \(entry.payload.count) bytes")
-    if buffer.count + entry.payload.count > directory.configuration.batchBytes, buffer.count > 0 {
-      try writeBuffer()
+    if !hasRoom(for: entry) {
+      makeWrite()
+      try finishWrite()
     }
     let offset = unsafe entry.payload.withUnsafeBytes {
       unsafe buffer.append(
@@ -97,7 +107,7 @@ public final class WriteAheadLog {
   ///
   /// Its commit index must not be past the last entry at the time of the sync.
   public func setHardState(_ state: HardState) throws(LogError) {
-    try checkUsable()
+    try checkWritable()
     if state == contents.hardState { return }
     contents.hardState = state
     hasNewHardState = true
@@ -107,7 +117,7 @@ public final class WriteAheadLog {
   ///
   /// `index` must be past the commit index. An index past the last entry changes nothing.
   public func truncateSuffix(from index: LogIndex) throws(LogError) {
-    try checkUsable()
+    try checkWritable()
     if index > lastIndex { return }
     invariant(
       index > contents.base && index > hardState.commit,
@@ -119,99 +129,30 @@ public final class WriteAheadLog {
     contents.truncate(from: index, previousTerm: term)
     _ = unsafe buffer.append(
       .truncation, index: index, term: term, payload: UnsafeRawBufferPointer(start: nil, count: 0))
-    hasTruncation = true
-  }
-
-  /// Makes everything buffered durable, with one write and one sync. Does nothing if the buffer is empty.
-  ///
-  /// Appended entries may be acknowledged only after this returns. If the segment is full, a new one is created first,
-  /// which costs one more file sync and a directory sync.
-  public func sync() throws(LogError) {
-    try checkUsable()
-    invariant(
-      hardState.commit <= lastIndex,
-      "commit \(hardState.commit) is past the last entry \(lastIndex)")
-    if hasUnsynced { try writeBuffer() }
-  }
-
-  private func writeBuffer() throws(LogError) {
-    let state = appendHardState()
-    do throws(FileError) {
-      if segments[segments.count - 1].end + buffer.count > segments[segments.count - 1].capacity {
-        try rollOver()
-      }
-      let active = segments.count - 1
-      let segment = segments[active]
-      buffer.seal(batch: segment.batches + 1, seed: segment.seed)
-      try unsafe segment.file.write(buffer.bytes, at: Int64(segment.end))
-      #if DEBUG || PLANTED_BUGS
-        if plantedBug == .earlyMark { try markEarly(state) }
-      #endif
-      try segment.file.synchronizeData()
-      contents.mergeLastRange(at: segment.end)
-      lastWrite = (segment.file.path, segment.end)
-      segments[active].end += buffer.count
-      segments[active].batches += 1
-    } catch {
-      throw fail(error)
-    }
-    buffer.removeAll()
-    durable = (lastIndex, contents.lastTerm, state)
-    hasNewHardState = state != contents.hardState
-    hasTruncation = false
-    do { try noteSync() } catch { throw fail(error) }
-  }
-
-  /// Appends the hard state after the batch's entries, with its commit index clamped to the last entry. Returns the
-  /// hard state that the batch makes durable.
-  private func appendHardState() -> HardState {
-    guard hasNewHardState else { return durable.hardState }
-    var state = contents.hardState
-    state.commit = min(state.commit, lastIndex)
-    var vote = state.votedFor.rawValue.littleEndian
-    unsafe withUnsafeBytes(of: &vote) {
-      _ = unsafe buffer.append(.hardState, index: state.commit, term: state.term, payload: $0)
-    }
-    return state
-  }
-
-  private func rollOver() throws(FileError) {
-    let last = segments[segments.count - 1]
-    if let preparation, preparation.isDone {
-      directory.addPrepared()
-      self.preparation = nil
-    }
-    let header = SegmentHeader(
-      isReset: false, isRecycled: false, sequence: last.header.sequence + 1,
-      salt: directory.configuration.salt, previousIndex: durable.index,
-      previousTerm: durable.term, hardState: durable.hardState, previousEnd: UInt64(last.end))
-    segments.append(try directory.makeSegment(header, batchBytes: buffer.count))
-    contents.insertRange()
   }
 
   // MARK: Truncating
 
-  /// Drops the segments whose entries are all at or before `index`, and keeps some of their files for reuse.
+  /// Drops the segments whose entries are all at or before `index`. The next write removes their
+  /// files, or keeps them for reuse.
   ///
-  /// The active segment always stays, so the log may still start before `index`. Durable on return.
-  public func truncatePrefix(through index: LogIndex) throws(LogError) {
-    try checkUsable()
-    // Sync a buffered suffix truncation first: until it is durable, recovery still needs the entries that it dropped.
-    if hasTruncation { try writeBuffer() }
+  /// The active segment always stays, so the log may still start before `index`.
+  public func dropPrefix(through index: LogIndex) {
     while segments.count > 1, contents.dropFirstRange(through: index) {
-      let dropped = segments.removeFirst()
-      do {
-        try directory.retire(dropped.header.sequence, capacity: dropped.capacity)
-      } catch {
-        throw fail(error)
-      }
+      retired.append(segments.removeFirst())
     }
+  }
+
+  /// Drops the segments whose entries are all at or before `index`, and syncs the log.
+  public func truncatePrefix(through index: LogIndex) throws(LogError) {
+    dropPrefix(through: index)
+    try sync()
   }
 
   /// Drops everything except the hard state, and continues after a snapshot whose last entry is `index`. The reset and
   /// any buffered hard state are durable on return.
   public func reset(to index: LogIndex, term: Term) throws(LogError) {
-    try checkUsable()
+    try checkWritable()
     let last = segments[segments.count - 1]
     let state = contents.hardState
     invariant(
@@ -222,19 +163,20 @@ public final class WriteAheadLog {
       hardState: state, previousEnd: 0)
     do {
       let segment = try directory.makeSegment(header, batchBytes: 0)
-      for old in segments { try directory.retire(old.header.sequence, capacity: old.capacity) }
+      retired += segments
       segments = [segment]
     } catch {
       throw fail(error)
     }
     buffer.removeAll()
     hasNewHardState = false
-    hasTruncation = false
     durable = (index, term, state)
     contents = EntryLocations(base: index, baseTerm: term, hardState: state)
     contents.beginRange()
     contents.beginRange()
-    do { try noteSync() } catch { throw fail(error) }
+    isMarked = false
+    makeWrite()
+    try finishWrite()
   }
 
   // MARK: The next segment
@@ -243,7 +185,7 @@ public final class WriteAheadLog {
   ///
   /// Cheap enough to call after every `sync`.
   public func beginPreparation() -> SegmentPreallocation? {
-    if failure != nil || !directory.spares.isEmpty { return nil }
+    if failure != nil || currentWrite != nil || !directory.spares.isEmpty { return nil }
     if let preparation, !preparation.hasFailed { return nil }
     let work = SegmentPreallocation(
       directory: directory.path, fileSystem: directory.fileSystem,
@@ -255,13 +197,28 @@ public final class WriteAheadLog {
   /// Preallocates the next segment on the calling thread.
   public func prepareNextSegment() { beginPreparation()?.run() }
 
+  /// Adds the preallocated segment to the spare files, if it is ready.
+  func adoptPreparedSegment() {
+    guard let preparation, preparation.isDone else { return }
+    directory.addPrepared()
+    self.preparation = nil
+  }
+
+  /// Makes the next write remove the recycled and preallocated files, to free disk space.
+  public func removeSpares() { isRemovingSpares = true }
+
   // MARK: Failing
 
   func checkUsable() throws(LogError) {
     if let failure { throw .failed(earlier: failure) }
   }
 
-  private func fail(_ error: FileError) -> LogError {
+  func checkWritable() throws(LogError) {
+    try checkUsable()
+    invariant(currentWrite == nil, "the log is changed while it is being written")
+  }
+
+  func fail(_ error: FileError) -> LogError {
     failure = error.description
     return LogError(error, directory: directory.path)
   }

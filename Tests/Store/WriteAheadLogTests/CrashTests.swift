@@ -37,7 +37,7 @@ private struct CrashRun {
   func below(_ bound: UInt64) -> UInt64 { entropy.next(below: bound) }
 
   mutating func step() throws {
-    switch below(13) {
+    switch below(15) {
     case 0..<5:
       for _ in 0...below(3) {
         nonce += 1
@@ -63,15 +63,39 @@ private struct CrashRun {
     case 7:
       dropped = max(dropped, durable.hardState.commit.rawValue)
       try log.truncatePrefix(through: durable.hardState.commit)
-      if !log.hasUnsynced { durable = buffered }
+      durable = buffered
     case 8:
       log.prepareNextSegment()
     case 9:
       log.beginMark()?.run()
+    case 10, 11:
+      try writeBesideOtherCalls()
     default:
       try log.sync()
       durable = buffered
     }
+  }
+
+  /// Runs a write as another thread would, among the calls that the log allows meanwhile.
+  private mutating func writeBesideOtherCalls() throws {
+    guard let write = try log.beginWrite() else { return }
+    let turn = below(3)
+    for step in 0..<3 as Range<UInt64> {
+      if step == turn { write.run() }
+      switch below(3) {
+      case 0:
+        dropped = max(dropped, durable.hardState.commit.rawValue)
+        log.dropPrefix(through: durable.hardState.commit)
+      case 1:
+        log.beginMark()?.run()
+      default:
+        let kept = buffered.entries.dropFirst(Int(log.firstIndex.rawValue) - 1)
+        let found = try allEntries(log)
+        #expect(found == Array(kept))
+      }
+    }
+    try log.finishWrite()
+    durable = buffered
   }
 
   /// Loses power, opens the log again and compares.
