@@ -32,6 +32,8 @@ extension Store {
     let hasMore = state.withLockForSlice(pause: configuration.pause) { state in
       if !state.deletions.isEmpty { return true }
       if state.finishedFloor >= state.sealedFloor { return false }
+      // A purge of the dropped versions must not reach the engine before the compaction itself can.
+      if state.sealedFloorIndex > loggedIndex { return false }
       // Each new target scans the retained reads again, so one that kept moving might never be reached.
       if state.retained.isEmpty || state.finishedFloor >= state.targetFloor {
         state.targetFloor = state.sealedFloor

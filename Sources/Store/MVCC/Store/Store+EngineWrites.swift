@@ -15,13 +15,14 @@ extension Store {
 
   /// Applies all finished batches to the engine, merged into larger batches.
   ///
-  /// Stops at the first batch with a range deletion whose tombstones are not yet created. Do not call this on the
-  /// writer thread. If the engine fails, the unwritten batches stay queued for the next call.
+  /// Stops at `loggedIndex`, and at the first batch with a range deletion whose tombstones are not yet created. Do not
+  /// call this on the writer thread. If the engine fails, the unwritten batches stay queued for the next call.
   public func writeToEngine() throws(StoreError) {
     try engineWriteLock.withLock { (_) throws(StoreError) in try writeQueuedBatches() }
   }
 
-  /// Writes all finished batches to the engine and flushes it. The log may be truncated up to the returned index.
+  /// Writes the finished batches up to `loggedIndex` to the engine, and flushes it. The log may be truncated up to the
+  /// returned index.
   public func flush() throws(StoreError) -> LogIndex {
     completeDeletions()
     return try engineWriteLock.withLock { (_) throws(StoreError) -> LogIndex in
@@ -37,7 +38,7 @@ extension Store {
     state.withLock { $0.dropped.endInterval(before: $0.engineRevision.next) }
   }
 
-  /// Returns a snapshot of the engine that includes all finished batches.
+  /// Returns a snapshot of the engine that includes all finished batches up to `loggedIndex`.
   public func snapshotView() throws(StoreError) -> StoreSnapshot {
     completeDeletions()
     do throws(StoreError) {
@@ -59,8 +60,9 @@ extension Store {
   /// Writes the queued batches to the engine. The caller must hold the engine write lock.
   func writeQueuedBatches() throws(StoreError) {
     var batches = state.withLock { state in
-      // A batch with pending tombstones must wait, and so must all later batches.
-      guard let waiting = state.queue.firstIndex(where: { !$0.isComplete }) else {
+      // If a batch must wait, so must all later ones.
+      let logged = loggedIndex
+      guard let waiting = state.queue.firstIndex(where: { !$0.isWritable(logged: logged) }) else {
         defer { state.queue = [] }
         return state.queue
       }

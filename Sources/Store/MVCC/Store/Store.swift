@@ -23,6 +23,7 @@ public final class Store: Sendable {
   let published: Atomic<Int64>
   let complete: Atomic<Int64>
   let written = Atomic<Int64>(0)
+  private let logged = Atomic<UInt64>(.max)
   let rangeCount = Atomic<Int64>(0)
   let responseMemory: ResponseMemory
 
@@ -68,6 +69,14 @@ public final class Store: Sendable {
   /// The revision up to which compaction has removed history from memory and the engine. 0 before the first compaction.
   public var finishedCompactRevision: Revision {
     Revision(max(0, state.withLock { $0.finishedFloor }))
+  }
+
+  /// The last entry that is durable in the owner's log; unlimited unless the owner sets it.
+  ///
+  /// The engine gets no batch with a later entry, so that it is never ahead of the log after a crash.
+  public var loggedIndex: LogIndex {
+    get { LogIndex(logged.load(ordering: .acquiring)) }
+    set { logged.store(newValue.rawValue, ordering: .releasing) }
   }
 
   /// The index of the last log entry in the last finished batch.
@@ -245,7 +254,10 @@ public final class Store: Sendable {
       state.open = StoreState.SealedBatch()
       let revisions = state.publishedRevision.next..<state.revision.next
       state.appliedIndex = appliedIndex
-      state.sealedFloor = state.floor
+      if state.sealedFloor != state.floor {
+        state.sealedFloor = state.floor
+        state.sealedFloorIndex = appliedIndex
+      }
       state.publishedRevision = state.revision
       complete.store(state.completeRevision.rawValue, ordering: .releasing)
       return revisions

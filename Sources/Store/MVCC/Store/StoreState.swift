@@ -18,6 +18,8 @@ struct StoreState: ~Copyable {
 
     /// Whether all of the batch's tombstones have been created.
     var isComplete: Bool { deletions.allSatisfy(\.isComplete) }
+    /// Returns whether the engine may get the batch, when the log is durable up to `logged`.
+    func isWritable(logged: LogIndex) -> Bool { isComplete && applied?.index ?? .zero <= logged }
     /// The total size to write to the engine, including tombstones.
     var engineBytes: Int { deletions.reduce(byteCount) { $0 + $1.byteCount } }
     var recordCount: Int { deletions.reduce(records.count) { $0 + $1.records.count } }
@@ -37,6 +39,8 @@ struct StoreState: ~Copyable {
   var floor: Int64 = -1
   /// The compacted revision as of the last sealed batch. Background compaction may drop versions up to it.
   var sealedFloor: Int64 = -1
+  /// The applied index of the batch that has set `sealedFloor`.
+  var sealedFloorIndex = LogIndex.zero
   /// The revision up to which the running compaction drops versions.
   var targetFloor: Int64 = -1
   /// The reads that outlive a compaction.
