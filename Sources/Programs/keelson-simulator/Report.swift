@@ -8,6 +8,8 @@ enum Mark: String, CaseIterable {
   case failedDisk = "a disk failed under a member"
   case fullDisk = "a disk was full"
   case slowDisk = "a disk was slow"
+  case crashAheadOfLog = "a member crashed with applied entries that its log lacked"
+  case slowLeaderHandedOver = "a leader with a slow disk handed over"
   case damagedLog = "bits of a log rotted, and the member noticed"
   case damagedEngine = "an engine was damaged"
   case repairedMember = "a damaged member got a snapshot from its peers"

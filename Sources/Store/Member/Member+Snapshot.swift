@@ -1,5 +1,7 @@
+internal import Glibc
 internal import KeelsonAccess
 internal import KeelsonEngine
+internal import KeelsonEnvironment
 public import KeelsonMVCC
 public import KeelsonPrimitives
 internal import KeelsonReplicaCore
@@ -62,8 +64,25 @@ extension Member {
       writer: writer, revision: pinned.revision, compacted: pinned.state.compacted)
   }
 
+  /// Waits until the log has all that is applied. Only then can the engine, from which snapshots are read, have every
+  /// write that this member has acknowledged.
+  private func awaitLog() throws(MemberError) {
+    let applied = store.appliedIndex
+    let deadline = clock.now() + configuration.requestTimeout
+    while store.loggedIndex < applied {
+      guard clock.now() < deadline else {
+        throw .file(
+          reason:
+            "this member's disk has not stored the newest writes; take the snapshot at another member"
+        )
+      }
+      usleep(2_000)
+    }
+  }
+
   /// Takes a snapshot of the store. Run it on a thread that may block.
   public func pinState() throws -> PinnedState {
+    try awaitLog()
     // Finish compacting first: an etcd restored from the file would keep history below the compacted revision forever.
     while store.compactSlice() {}
     let view = try store.snapshotView()

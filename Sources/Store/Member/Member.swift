@@ -36,6 +36,7 @@ public final class Member: Sendable {
   private let engineThread: MemberThread
   private let deletionThread: MemberThread
   private let replicaThread: MemberThread
+  private let standbyThread: MemberThread
   private let watchdogThread: MemberThread
   private let valueThread: MemberThread?
   private let closing: Mutex<Closing>
@@ -103,6 +104,7 @@ public final class Member: Sendable {
     let deletions = DeletionThread(shared, clock)
     deletionThread = try MemberThread("keelson-delete") { deletions.run() }
     replicaThread = try MemberThread("keelson-replica") { replica.run() }
+    standbyThread = try MemberThread("keelson-replica") { replica.standBy() }
     watchdogThread = try MemberThread("keelson-monitor") { shared.watchdog.run(shared) }
     shared.inlineRunner.open(replica)
     periodicTasks.tick(clock.now())
@@ -319,6 +321,7 @@ public final class Member: Sendable {
       shared.watchdog.interrupt()
       watchdogThread.join()
       replicaThread.join()
+      standbyThread.join()
       shared.inlineRunner.close()
       shared.servesReads.store(false, ordering: .releasing)
       shared.serves.store(false, ordering: .releasing)

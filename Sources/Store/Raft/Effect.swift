@@ -51,7 +51,7 @@ public struct ProposedEntry: Hashable, Sendable {
 
 /// An action that the node's owner must perform, in the order given.
 ///
-/// A message that depends on durable state (a vote, a vote request or an append response) is held in the node until
+/// A message that depends on durable state (a vote, a vote request or an acknowledgement) is held in the node until
 /// `persisted` reports that state, and only then appears in `send`. A crash loses the message together with the state.
 public enum Effect: Hashable, Sendable {
   /// Send these messages immediately, in any order.
@@ -59,8 +59,11 @@ public enum Effect: Hashable, Sendable {
   /// Make this durable, after all earlier `persist` effects, and report it with `persisted`. Later effects need not
   /// wait.
   case persist(Persist)
-  /// Apply the committed, locally durable entries up to `through`, in order. Report each membership change with
-  /// `reconfigured`, and completion with `applied`.
+  /// Apply the committed entries up to `through`, in order. Report each membership change with `reconfigured`, and
+  /// completion with `applied`.
+  ///
+  /// Entries past `stableIndex` are durable on a quorum, but not here. The state machine must not save their changes
+  /// until they are, because a crash takes them out of the log.
   case apply(through: LogIndex)
   /// Read log entries for a lagging follower, up to `through` or `maxBytes` of payload but at least one entry, and
   /// return them with `loaded`.

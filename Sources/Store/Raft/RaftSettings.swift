@@ -14,6 +14,8 @@ public struct RaftSettings: Hashable, Sendable {
   public var inFlightBytes: Int
   /// The maximum size of a leader's uncommitted entries. Further proposals are rejected.
   public var uncommittedBytes: Int
+  /// The maximum size of the entries that wait for the local disk. A member takes no further ones.
+  public var unsyncedBytes = RaftLimits.raftUnsyncedBytes
   /// The maximum size of durable entries cached in memory for followers. Older ones are read from the log.
   public var windowBytes: Int
   /// The maximum size of one log read for a follower, which bounds how long a step blocks.

@@ -37,6 +37,24 @@ struct SyncDurationTests {
     #expect(syncs.longSyncs(during: time(0)..<time(20_000)) == .milliseconds(128 * 6))
   }
 
+  @Test("make the disk count as slow after a second, also while one of them still runs")
+  func slowDisk() {
+    let syncs = SyncDurations()
+    for number in 0..<4 as Range<UInt64> {
+      #expect(!syncs.isSlow(at: time(number * 1_000)))
+      syncs.observe(from: time(number * 1_000), to: time(number * 1_000 + 300))
+    }
+    #expect(syncs.isSlow(at: time(4_000)))
+    syncs.observe(from: time(4_000), to: time(4_002))
+    #expect(!syncs.isSlow(at: time(5_000)))
+
+    let clock = SimulatedClock()
+    clock.advance(by: .seconds(10))
+    syncs.noteBegin(by: clock)
+    #expect(!syncs.isSlow(at: clock.now() + .milliseconds(900)))
+    #expect(syncs.isSlow(at: clock.now() + .seconds(1)))
+  }
+
   /// A file on a disk that takes 30 ms for a write and 10 ms for a sync.
   private final class SlowFile: File {
     let path: String

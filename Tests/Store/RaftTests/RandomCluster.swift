@@ -26,6 +26,8 @@ final class RandomCluster {
   private var members: [TestMember] = []
   private var lives: [MemberID: Int] = [:]
   private var wakes: [MemberID: MonotonicTime] = [:]
+  /// The time until which each member's disk completes no write.
+  private var hungDisks: [MemberID: MonotonicTime] = [:]
   private var plannedSyncs: Set<MemberID> = []
   private var isHealing = false
   /// Whether clients have stopped.
@@ -47,6 +49,7 @@ final class RandomCluster {
       electionTicks: 5, appendBytes: [0, 16, 64, 1 << 20][below(4)],
       inFlightMessages: [1, 2, 64][below(3)],
       inFlightBytes: 4_096, uncommittedBytes: 2_048, windowBytes: [0, 64, 4_096][below(3)])
+    settings.unsyncedBytes = [1_000, 1 << 20][below(2)]
     if settings.inFlightMessages == 64 { settings.loadBytes = 16 }
     for number in 1...UInt64(count + 2) {
       let id = MemberID(number)
@@ -175,7 +178,8 @@ final class RandomCluster {
     checker.look(at: member)
     guard member.hasWrites, plannedSyncs.insert(member.id).inserted else { return }
     let time = below(40) == 0 ? below(60_000) : 100 + below(2_000)
-    queue.plan(.sync(member.id, life: lives[member.id] ?? 0), at: now + .microseconds(time))
+    let begin = max(now, hungDisks[member.id] ?? now)
+    queue.plan(.sync(member.id, life: lives[member.id] ?? 0), at: begin + .microseconds(time))
   }
 
   // MARK: Clients
@@ -237,8 +241,17 @@ final class RandomCluster {
       // Some members restart before any other notices.
       crash(victim, downMicroseconds: below(2) == 0 ? below(3_000) : below(200_000))
     case 4: wakes[victim.id] = now + .milliseconds(below(200))
+    case 5: isolate(victim)
+    case 6: hungDisks[victim.id] = now + .milliseconds(below(300))
     case 9, 10: duel()
     default: network.heal()
+    }
+  }
+
+  private func isolate(_ victim: TestMember) {
+    for other in members where other.id != victim.id {
+      network.cut(SimulatedNetwork.Link(from: victim.id, to: other.id))
+      network.cut(SimulatedNetwork.Link(from: other.id, to: victim.id))
     }
   }
 

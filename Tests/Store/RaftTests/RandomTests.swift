@@ -51,7 +51,7 @@ struct RandomTests {
   @Test(
     "find a planted bug",
     arguments: [
-      (.forgottenVote, 60), (.unconfirmedRead, 204), (.earlyOwnCount, 3), (.uncheckedAppend, 25),
+      (.forgottenVote, 1), (.unconfirmedRead, 1), (.earlyOwnCount, 1), (.uncheckedAppend, 1),
     ] as [(PlantedBug, UInt64)])
   func plantedBug(bug: PlantedBug, first: UInt64) async throws {
     // The first seed finds the bug. If a protocol change makes it miss, the search continues. A check, or one of the

@@ -140,8 +140,9 @@ final class TestMember {
 
   /// Saves the applied state, and drops the log up to `index`.
   func compact(through index: LogIndex) {
-    disk.state = state
-    cut(through: min(index, state.last.index, node?.stableIndex ?? .zero))
+    // The saved state must not get ahead of the log.
+    if state.last.index <= node?.stableIndex ?? .zero { disk.state = state }
+    cut(through: min(index, disk.state.last.index))
   }
 
   private func cut(through index: LogIndex) {
@@ -218,12 +219,11 @@ final class TestMember {
   private func apply(through: LogIndex) {
     while state.last.index < through {
       let index = state.last.index.next
-      guard let entry = disk.entry(index) else {
-        preconditionFailure("entry \(index) is to be applied, the disk does not have it")
+      let held = node?.heldEntries(index...index)?.first
+      guard let entry = index <= node!.stableIndex ? disk.entry(index) : held else {
+        preconditionFailure("entry \(index) is to be applied, and is neither durable nor in memory")
       }
-      if let held = node?.heldEntries(index...index) {
-        precondition(held.first == entry, "memory has another entry \(index) than the disk")
-      }
+      precondition(held ?? entry == entry, "memory has another entry \(index) than the disk")
       state.last = EntryID(index: index, term: entry.term)
       switch entry.kind {
       case .empty: break

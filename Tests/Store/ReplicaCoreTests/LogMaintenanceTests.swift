@@ -35,7 +35,7 @@ struct LogMaintenanceTests {
     #expect(machine.marks == before)
     Self.put(group, machine)
     #expect(log.hasUnmarkedSync && machine.marks == before)
-    group.step(machine, .prepareStop(group.now))
+    group.step(machine, .stop)
     #expect(!log.hasUnmarkedSync && machine.marks == before + 1)
   }
 

@@ -25,6 +25,12 @@ final class ReplicaGroup {
     var marks = 0
     /// Whether it was removed, and has nothing left to do.
     var hasRetired = false
+    /// The number of ticks that a write of the log takes. A change applies to the current write too.
+    var syncTicks = 0
+    /// The write that waits for the disk, and its age in ticks.
+    var write: (work: LogWrite, ticks: Int)?
+    /// How often it has handed over its leadership because of its disk.
+    var handovers = 0
 
     init(_ id: MemberID) {
       self.id = id
@@ -107,6 +113,7 @@ final class ReplicaGroup {
   /// Simulates a power loss, which discards what the engine has not flushed.
   func crash(_ machine: Machine) {
     machine.replica = nil
+    machine.write = nil
     machine.disk.crash(seed: starts)
     machine.engine.crash(keeping: 0)
   }
@@ -119,18 +126,36 @@ final class ReplicaGroup {
     var effects = [ReplicaEffect.writeToEngine]
     replica.wallTime = wallTime
     replica.step(event, into: &effects)
+    writeLog(of: machine, replica, into: &effects)
     for effect in effects {
       switch effect {
       case .send(let messages): mail += messages.filter { !loses($0) }
       case .respond(let id, let result): machine.responses[id] = result
       case .fatal(let line), .reinitialize(let line): machine.end = line
       case .forward(_, let proposals): machine.forwarded += proposals
+      case .diskFarBehind: machine.handovers += 1
       case .retired: machine.hasRetired = true
       case .prepareLog(let work):
         work.run()
         if case .mark = work { machine.marks += 1 }
       default: break
       }
+    }
+  }
+
+  /// Runs the writes of a log that are due, and starts the next.
+  private func writeLog(
+    of machine: Machine, _ replica: Replica, into effects: inout [ReplicaEffect]
+  ) {
+    while true {
+      if let work = replica.beginLogWrite(into: &effects) {
+        beforeSync(machine)
+        machine.write = (work, 0)
+      }
+      guard let write = machine.write, write.ticks >= machine.syncTicks else { return }
+      machine.write = nil
+      write.work.run()
+      replica.step(.logWritten(now), into: &effects)
     }
   }
 
@@ -148,6 +173,7 @@ final class ReplicaGroup {
     for _ in 0..<count {
       now = now + .milliseconds(100)
       for machine in machines {
+        machine.write?.ticks += 1
         if let due = machine.replica?.nextTimer, due <= now { step(machine, .timer(now)) }
         step(machine, .tick(now))
       }

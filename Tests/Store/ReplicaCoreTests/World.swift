@@ -126,6 +126,7 @@ final class World {
   func stop() {
     note("stop")
     step(.prepareStop(now))
+    step(.stop)
     replica = nil
     flushing = nil
     disk.inject(nil)

@@ -9,6 +9,7 @@ struct FaultPlan {
     case diskError = "disk error"
     case fullDisk = "full disk"
     case slowDisk = "slow disk"
+    case hungDisk = "disk that hangs"
     case pause
     case clockJump = "clock jump"
     case tickBurst = "timer that runs ahead"

@@ -34,6 +34,7 @@ extension SimulatedCluster {
     case .slowDisk:
       mark(.slowDisk)
       victim.slowUntil = now + .milliseconds(below(3_000))
+    case .hungDisk: hangDisk(of: victim)
     case .pause:
       mark(.pause)
       victim.busyUntil = now + .milliseconds(below(1_500))

@@ -22,6 +22,8 @@ final class SimulatedCluster {
     case chunkOverdue(SnapshotTransfers.Transfer, number: UInt32, attempt: Int)
     case tick(MemberID, incarnation: Int)
     case burst(MemberID)
+    case logWrite(LogWrite, MemberID, incarnation: Int)
+    case powerLoss(MemberID, incarnation: Int)
     case flushed(MemberID, incarnation: Int)
     case restart(MemberID)
     case strike(MemberID, incarnation: Int)
@@ -218,6 +220,12 @@ final class SimulatedCluster {
       mark(.tickBurst)
       let timeout = settings.raft.electionTicks
       for _ in 0..<timeout + below(timeout + 2) { step(member(id), .tick(member(id).time(now))) }
+    case .logWrite(let write, let id, let incarnation):
+      guard member(id).incarnation == incarnation, member(id).isUp else { return }
+      if !wait(id, event) { complete(write, at: member(id)) }
+    case .powerLoss(let id, let incarnation):
+      if areFaultsSuspended || member(id).incarnation != incarnation { return }
+      crash(member(id), losingPower: true, downMilliseconds: 1 + below(300))
     case .flushed(let id, let incarnation):
       let member = member(id)
       guard member.incarnation == incarnation, let index = member.completeFlush() else { return }
@@ -315,6 +323,7 @@ final class SimulatedCluster {
     case .refused(let reason):
       return fail(.operation, "\(member.id) does not start: \(reason)")
     }
+    checkMembershipSurvived(at: member)
     if member.health == .rotten { member.health = .sound }
     queue.plan(
       .tick(member.id, incarnation: member.incarnation), at: now + .microseconds(below(10_000)))
@@ -324,6 +333,9 @@ final class SimulatedCluster {
   func crash(_ member: SimulatedMember, losingPower: Bool, downMilliseconds: Int) {
     guard member.isUp else { return }
     if member.replica?.role == .leader { mark(.leaderCrash) }
+    if let replica = member.replica, replica.appliedIndex > replica.stableIndex {
+      mark(.crashAheadOfLog)
+    }
     count(\.crashes)
     member.close(losingPower: losingPower, entropy)
     transfers.readers = transfers.readers.filter { $0.key.from != member.id }
@@ -341,6 +353,7 @@ final class SimulatedCluster {
     let wasLeader = replica.role == .leader
     let applied = replica.appliedIndex
     let knewChange = replica.hasUnappliedMembership
+    let voters = knewChange ? replica.cluster.raftConfiguration.voters : nil
     let hadWaitingEntries = replica.hasWaitingEntries
     // The wall clock differs by days between members and restarts.
     replica.wallTime = WallTime(nanoseconds: Int64(clamping: member.time(now).nanoseconds))
@@ -349,6 +362,9 @@ final class SimulatedCluster {
     inspect(at: replica, member.id)
     if !wasLeader, replica.role == .leader, !isHealing { elected(member) }
     if !hadWaitingEntries, replica.hasWaitingEntries { mark(.slowEngine) }
+    if let voters, voters != replica.cluster.raftConfiguration.voters {
+      member.appliedChange = (member.instance, after: applied)
+    }
     if !knewChange, replica.hasUnappliedMembership { muteLeader(of: replica) }
     for effect in effects {
       execute(effect, member)
@@ -360,13 +376,11 @@ final class SimulatedCluster {
       queue.plan(
         .strike(member.id, incarnation: member.incarnation), at: now + .microseconds(below(delay)))
     }
-    // A step that used the disk takes time, occasionally a lot.
+    // A step that used the disk itself, as a sole voter's does, has blocked the replica.
     if member.disk.calls != calls {
-      let isSlow = !areFaultsSuspended && (member.slowUntil > now || below(300) == 0)
-      if isSlow { count(\.slowWrites) }
-      member.busyUntil = max(
-        member.busyUntil, now + .microseconds(isSlow ? below(150_000) : 50 + below(600)))
+      member.busyUntil = max(member.busyUntil, now + diskLatency(of: member))
     }
+    beginLogWrite(at: member)
   }
 
   private func inspect(at replica: Replica, _ id: MemberID) {
@@ -394,6 +408,7 @@ final class SimulatedCluster {
     case .reinitialize(let reason): notice(member, reason)
     case .contradicted(let other, let index):
       fail(.committedEntries, "\(member.id) and \(other) contradict each other at \(index)")
+    case .diskFarBehind: mark(.slowLeaderHandedOver)
     case .retired:
       member.close(losingPower: false, entropy)
       // Sometimes the removed member is restarted, and must detect its removal.

@@ -26,6 +26,7 @@ extension SimulatedMember {
     disk.restore(image.disk)
     engines.restore(image.engines)
     images = (nil, nil)
+    appliedChange = nil
     health = .setBack
     return true
   }

@@ -63,13 +63,16 @@ final class SimulatedMember {
   var clockAtStart = MonotonicTime(nanoseconds: 0)
   /// The member is paused or blocked on its disk until this time.
   var busyUntil = MonotonicTime(nanoseconds: 0)
-  /// The disk is slow, or full, until these times.
+  /// The disk is slow, hangs, or is full, until these times.
   var slowUntil = MonotonicTime(nanoseconds: 0)
+  var hungUntil = MonotonicTime(nanoseconds: 0)
   var fullUntil = MonotonicTime(nanoseconds: 0)
   /// When a removed member stops.
   var retiresAt: MonotonicTime?
   /// The flush in progress, and its last entry.
   private var flush: (engine: MemoryEngine, through: LogIndex)?
+  /// The applied index before the last change of the voters that the member has applied.
+  var appliedChange: (instance: MemberInstance, after: LogIndex)?
   var ticks = 0
   /// The revision up to which the store has been compared with the other members' stores.
   var compared = Revision(1)

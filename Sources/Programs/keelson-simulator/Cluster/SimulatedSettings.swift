@@ -28,6 +28,8 @@ struct SimulatedSettings {
   var hasSkewedFlags: Bool
   /// Whether some members throttle applying when their engine falls behind.
   var hasSlowEngines = true
+  /// The time that each sync takes in addition on every second machine.
+  var syncDelay: Duration
   var joinBug: JoinBug?
 
   init(_ entropy: SeededEntropy, forwards: Bool) {
@@ -57,6 +59,12 @@ struct SimulatedSettings {
     voters = Self.drawVoters(entropy)
     learners = draw([0, 0, 0, 1, 2])
     hasSkewedFlags = draw([false, true])
+    syncDelay = .milliseconds(draw([0, 0, 0, 3, 20, 60]))
+    raft.unsyncedBytes = draw([2_000, 20_000, RaftLimits.raftUnsyncedBytes])
+  }
+
+  func syncDelay(of member: MemberID) -> Duration {
+    member.rawValue.isMultiple(of: 2) ? syncDelay : .zero
   }
 
   /// Sets timeouts and windows with which a member can keep up over a slow link.

@@ -25,10 +25,10 @@ extension ReplicaThread {
         singleClient.noteInlineIteration(
           from: now, to: clock.now(), isCrowded: shared.queue.count > 0)
       }
-      // Wake the replica thread if its sleep deadline is now too late: a new lease may expire sooner, and watches may
-      // have events left to publish.
+      // Wake the replica thread if its sleep deadline is now too late: a new lease may expire sooner, watches may
+      // have events left to publish, and the log may need a write.
       let isDueSooner = nextDue.map { due in sleepsUntil.map { due < $0 } ?? true } ?? false
-      if isDueSooner || unpublished != nil { shared.queue.signal() }
+      if isDueSooner || unpublished != nil || replica.needsLogWrite { shared.queue.signal() }
       return true
     }
     return isDone ?? false

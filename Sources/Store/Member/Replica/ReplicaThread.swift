@@ -4,10 +4,12 @@ internal import KeelsonPrimitives
 internal import KeelsonRaft
 internal import KeelsonReplicaCore
 internal import KeelsonStorage
+internal import KeelsonWriteAheadLog
 internal import Synchronization
 
 /// The replica thread's loop. Each iteration drains the queue, passes the contents to the replica as one batch, and
-/// executes the effects.
+/// executes the effects. Between iterations the thread writes the log, and if that is slow, a second thread takes over
+/// the loop (`SyncRelay`).
 ///
 /// If the replica is idle, an iteration may also run inline on a request's thread
 /// (`ReplicaThread+InlineIterations.swift`).
@@ -19,14 +21,18 @@ final class ReplicaThread: @unchecked Sendable {
   let shared: SharedMemberState
   let clock: any Clock
   let directory: DataDirectory
-  private let logSyncs: SyncDurations
+  let logSyncs: SyncDurations
+  private let relay: SyncRelay
   private var marks = IterationTimes()
   var contents = SubmissionQueue.Contents()
-  private var requests: [ReplicaRequest] = []
+  private(set) var requests: [ReplicaRequest] = []
   var effects: [ReplicaEffect] = []
   /// In-flight requests, indexed by request ID. `free` lists the unused slots.
-  private var waiting: [Submission?] = []
+  var waiting: [Submission?] = []
   private var free: [Int] = []
+  var unlogged = UnloggedProposals()
+  /// The callers that wait until the log's spare files are removed.
+  var spareRemovals: [@Sendable () -> Void] = []
   /// Requests that wait for a leader.
   var parked: [Submission] = []
   /// When Raft's next tick is due; nil while there are no other members.
@@ -62,6 +68,7 @@ final class ReplicaThread: @unchecked Sendable {
   /// What the replica thread does after an iteration of its loop.
   private enum Next {
     case iterate
+    case write(LogWrite)
     case sleep(nanoseconds: Int64?)
     case end
   }
@@ -71,6 +78,7 @@ final class ReplicaThread: @unchecked Sendable {
     logSyncs: SyncDurations
   ) {
     self.logSyncs = logSyncs
+    relay = SyncRelay(clock: clock)
     self.replica = replica
     hasLearners = replica.cluster.members.contains(where: \.isLearner)
     self.shared = shared
@@ -91,7 +99,7 @@ final class ReplicaThread: @unchecked Sendable {
     beginJoining(now)
   }
 
-  /// Installs the callback that the replica calls before each log sync.
+  /// Installs the callback that the replica calls before a sole voter syncs its log.
   func setHook() {
     replica.beforeSync = { [unowned self] effects in self.executeEffectsEarly(&effects) }
   }
@@ -101,15 +109,28 @@ final class ReplicaThread: @unchecked Sendable {
     while true {
       switch iterationLock.withLock({ _ in runThreadIteration() }) {
       case .iterate: break
+      case .write(let write):
+        if relay.run({ write.run() }) { break }
+        // The other thread has taken over, and must learn that the write is done.
+        shared.queue.signal()
+        guard relay.standBy() else { return }
       case .sleep(let nanoseconds): shared.queue.wait(timeoutNanoseconds: nanoseconds)
-      case .end: return
+      case .end: return relay.close()
       }
     }
   }
 
+  /// Runs the second thread, which waits until a slow write blocks the first.
+  func standBy() {
+    if relay.standBy() { run() }
+  }
+
   /// Runs the replica's loop once on the replica thread itself, which also handles shutdown.
   private func runThreadIteration() -> Next {
-    let hadWork = runIteration(clock.now())
+    let now = clock.now()
+    finishLogWrite(now)
+    let hadWork = runIteration(now)
+    completeSpareRemovals()
     singleClient.note(submissions: contents.submissions.count, hadWork: hadWork)
     if contents.isClosed, contents.submissions.isEmpty, contents.reads.isEmpty,
       canStop(clock.now())
@@ -119,6 +140,7 @@ final class ReplicaThread: @unchecked Sendable {
       return .end
     }
     if let unpublished { publish(through: unpublished) }
+    if let write = beginLogWrite() { return .write(write) }
     if hadWork || !contents.submissions.isEmpty || unpublished != nil { return .iterate }
     sleepsUntil = nextDue
     guard let sleepsUntil else { return .sleep(nanoseconds: nil) }
@@ -136,7 +158,14 @@ final class ReplicaThread: @unchecked Sendable {
       replica.step(.engineFlushed(through: flushed), into: &effects)
     }
     if contents.hasWrittenDeletions { replica.step(.deletionsWritten, into: &effects) }
-    if let due = nextTick, due <= now { tick(now) }
+    if !contents.spareRemovals.isEmpty {
+      spareRemovals += contents.spareRemovals
+      replica.step(.removeSpareLogFiles(now), into: &effects)
+    }
+    if let due = nextTick, due <= now {
+      tick(now)
+      publishDiskStall()
+    }
     // Admit reads before the messages: a message that completes one ReadIndex round starts the next, which then
     // includes them.
     if !contents.messages.isEmpty { admitReads(at: now) }
@@ -145,7 +174,7 @@ final class ReplicaThread: @unchecked Sendable {
     if !contents.submissions.isEmpty || !contents.reads.isEmpty { admit(at: now) }
     let hadWork = !effects.isEmpty
     executeEffects()
-    if replica.hasPeers { noteLogged() }
+    if replica.hasPeers { noteProposals() }
     requests.removeAll(keepingCapacity: true)
     noteReads()
     return hadWork
@@ -203,7 +232,9 @@ final class ReplicaThread: @unchecked Sendable {
 
   private func finish() {
     replica.step(.prepareStop(clock.now()), into: &effects)
+    replica.step(.stop, into: &effects)
     executeEffects()
+    completeSpareRemovals()
     refuseWaiting()
     for submission in parked { submission.refuse(.stopped) }
     parked = []
@@ -291,16 +322,6 @@ final class ReplicaThread: @unchecked Sendable {
     return RequestID(rawValue: UInt64(slot))
   }
 
-  /// Records when this batch's proposals became durable in the local log. They now wait for a quorum.
-  private func noteLogged() {
-    let logged = logged
-    if logged == marks.taken { return }
-    for case .propose(let proposal) in requests {
-      let slot = Int(proposal.id.rawValue)
-      if waiting[slot]?.marks.taken == marks.taken { waiting[slot]?.marks.logged = logged }
-    }
-  }
-
   /// The end of the last log sync for the current batch, or the time that the batch was dequeued if there was none.
   private var logged: MonotonicTime { max(marks.taken, logSyncs.lastEnd) }
 
@@ -330,6 +351,7 @@ final class ReplicaThread: @unchecked Sendable {
       case .superseded(let member): noteOldData(of: member)
       case .reinitialize(let reason): reinitialize(reason)
       case .contradicted(let member, let index): contradicted(by: member, at: index)
+      case .diskFarBehind(let successor): reportSlowDisk(successor: successor)
       case .retired(let isHeard): retire(isHeard: isHeard)
       case .fatal(let line): shared.fail(line)
       }

@@ -37,6 +37,7 @@ final class SubmissionQueue: Sendable {
     var peerEvents: [PeerEvent] = []
     var flushedIndex: LogIndex?
     var hasWrittenDeletions = false
+    var spareRemovals: [@Sendable () -> Void] = []
     var isClosed = false
   }
 
@@ -53,6 +54,8 @@ final class SubmissionQueue: Sendable {
     var flushedIndex: LogIndex?
     /// Whether the tombstones of a range deletion were completed since the last drain.
     var hasWrittenDeletions = false
+    /// The completions of the requests to remove the log's spare files.
+    var spareRemovals: [@Sendable () -> Void] = []
     /// Whether the queue accepts no more client requests.
     var isClosed = false
   }
@@ -158,6 +161,17 @@ final class SubmissionQueue: Sendable {
     wake.signal()
   }
 
+  /// Queues a request to remove the log's spare files. Returns false after `close`.
+  func add(spareRemoval completion: @escaping @Sendable () -> Void) -> Bool {
+    let isQueued = state.withLock { state in
+      if state.isClosed { return false }
+      state.spareRemovals.append(completion)
+      return true
+    }
+    wake.signal()
+    return isQueued
+  }
+
   /// Rejects all later requests, and notifies the replica thread to exit.
   func close() {
     state.withLock { $0.isClosed = true }
@@ -184,6 +198,7 @@ final class SubmissionQueue: Sendable {
       contents.flushedIndex = state.flushedIndex.take()
       contents.hasWrittenDeletions = state.hasWrittenDeletions
       state.hasWrittenDeletions = false
+      contents.spareRemovals = exchange(&state.spareRemovals, with: [])
       contents.isClosed = state.isClosed
     }
   }

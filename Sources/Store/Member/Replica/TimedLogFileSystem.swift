@@ -7,7 +7,13 @@ internal import Synchronization
 final class SyncDurations: Sendable {
   let histogram = Histogram(firstBoundMicroseconds: 1_000)
   let nanoseconds = Atomic<Int64>(0)
+  /// Whether the replica cannot follow the other members, because too much waits for the disk.
+  let stallsReplica = Atomic<Bool>(false)
+  /// The start of the sync in progress, or 0.
+  private let begin = Atomic<UInt64>(0)
   private let end = Atomic<UInt64>(0)
+  /// The total duration of the slow syncs since the last fast one.
+  private let slowRunNanoseconds = Atomic<Int64>(0)
   /// The most recent slow syncs, ordered by end time.
   private let long = Mutex<[Range<MonotonicTime>]>([])
   private let slowNanoseconds: Int64
@@ -18,6 +24,10 @@ final class SyncDurations: Sendable {
   private static let longNanoseconds: Int64 = 5_000_000
   /// The maximum number of recorded slow syncs. At 5 ms or more each, a full list covers at least half a second.
   private static let longMax = 128
+  /// The duration from which a sync counts towards a slow disk, as for the alert `KeelsonSlowDisk`.
+  private static let slowSyncNanosecondsMin: Int64 = 100_000_000
+  /// The disk counts as slow once such syncs have taken this long, without a fast one in between.
+  private static let slowRunNanosecondsMin: Int64 = 1_000_000_000
 
   /// - Parameter slowNanoseconds: syncs that take longer are logged.
   init(
@@ -29,8 +39,30 @@ final class SyncDurations: Sendable {
 
   var lastEnd: MonotonicTime { MonotonicTime(nanoseconds: end.load(ordering: .relaxed)) }
 
+  /// Records that a batch is being written, unless an earlier write of it has done so. Returns when it began.
+  @discardableResult
+  func noteBegin(by clock: any Clock) -> MonotonicTime {
+    let earlier = begin.load(ordering: .relaxed)
+    if earlier > 0 { return MonotonicTime(nanoseconds: earlier) }
+    let now = clock.now()
+    begin.store(now.nanoseconds, ordering: .relaxed)
+    return now
+  }
+
+  /// Returns whether the disk counts as slow, by the last syncs and the one in progress.
+  func isSlow(at now: MonotonicTime) -> Bool {
+    let began = begin.load(ordering: .relaxed)
+    let running = began > 0 ? (now - MonotonicTime(nanoseconds: began)).saturatingNanoseconds : 0
+    return slowRunNanoseconds.load(ordering: .relaxed) + running >= Self.slowRunNanosecondsMin
+  }
+
   func observe(from begin: MonotonicTime, to end: MonotonicTime) {
     let duration = (end - begin).saturatingNanoseconds
+    let earlierRun = slowRunNanoseconds.load(ordering: .relaxed)
+    slowRunNanoseconds.store(
+      duration > Self.slowSyncNanosecondsMin ? earlierRun + duration : 0, ordering: .relaxed)
+    self.begin.store(0, ordering: .relaxed)
+
     histogram.observe(nanoseconds: duration)
     nanoseconds.wrappingAdd(duration, ordering: .relaxed)
     self.end.store(end.nanoseconds, ordering: .relaxed)
@@ -109,8 +141,6 @@ final class LogFile: File {
   private let syncs: Bool
   /// Whether this is an active log segment. Clients do not wait for syncs of the directory's other files.
   private let isSegment: Bool
-  /// The start of the first unsynced write, or 0.
-  private let writeBegin = Atomic<UInt64>(0)
 
   init(_ base: any File, clock: any Clock, durations: SyncDurations, syncs: Bool) {
     self.base = base
@@ -127,9 +157,7 @@ final class LogFile: File {
   ) throws(FileError) -> Int { unsafe try base.read(into: buffer, at: offset) }
 
   func write(_ bytes: UnsafeRawBufferPointer, at offset: Int64) throws(FileError) {
-    if isSegment, syncs, writeBegin.load(ordering: .relaxed) == 0 {
-      writeBegin.store(clock.now().nanoseconds, ordering: .relaxed)
-    }
+    if isSegment, syncs { durations.noteBegin(by: clock) }
     unsafe try base.write(bytes, at: offset)
   }
 
@@ -142,8 +170,7 @@ final class LogFile: File {
   func synchronizeData() throws(FileError) {
     guard syncs else { return }
     guard isSegment else { return try base.synchronizeData() }
-    let written = writeBegin.exchange(0, ordering: .relaxed)
-    let begin = written > 0 ? MonotonicTime(nanoseconds: written) : clock.now()
+    let begin = durations.noteBegin(by: clock)
     try base.synchronizeData()
     durations.observe(from: begin, to: clock.now())
   }

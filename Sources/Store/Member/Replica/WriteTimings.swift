@@ -12,7 +12,7 @@ public struct WriteTimings: Sendable {
   public var arrived: UInt64 { min(marks.arrived, marks.taken).nanoseconds }
   /// When the replica dequeued the write.
   public var taken: UInt64 { marks.taken.nanoseconds }
-  /// When the write was durable in the local log. Equal to `taken` on a follower.
+  /// When the write was durable in the local log. Equal to `taken` on a follower, and if a quorum was faster.
   public var logged: UInt64 { marks.logged.nanoseconds }
   /// When the write was committed. Equal to `logged` with a single voter.
   public let agreed: UInt64

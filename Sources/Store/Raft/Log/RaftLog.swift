@@ -3,7 +3,7 @@ internal import KeelsonPrimitives
 /// A node's view of its log: the terms of all entries, an in-memory window of the latest entries, and the durable,
 /// committed and applied indexes.
 ///
-/// Invariant: `lastApplied` ≤ `handedToApply` ≤ min(`commitIndex`, `stableIndex`).
+/// Invariant: `lastApplied` ≤ `handedToApply` ≤ `commitIndex`. Any of them may be past `stableIndex`.
 struct RaftLog: Sendable {
   private(set) var terms: TermRuns
   /// The last durable entry.
@@ -152,8 +152,6 @@ struct RaftLog: Sendable {
     )
     invariant(
       commitIndex <= lastIndex, "commit \(commitIndex) is past the last entry \(lastIndex)")
-    invariant(
-      handedToApply <= stableIndex, "applied \(handedToApply) of \(stableIndex) durable ones")
     invariant(
       windowFirst <= stableIndex.next,
       "the window begins at \(windowFirst), \(stableIndex) entries are durable")

@@ -8,7 +8,11 @@ extension RaftNode {
   mutating func tick(into effects: inout [Effect]) {
     // A leader without peers needs no heartbeats or quorum checks.
     if role == .leader, isAlone, configuration.learners.isEmpty { return }
-    electionElapsed += 1
+    pendingPersists.tick()
+    // The time that its own vote waits for the disk does not count, or slow disks would never finish an election.
+    if isVoteDurable || leader != .none {
+      electionElapsed += 1
+    }
     if role == .leader {
       leaderTick(into: &effects)
     } else {
@@ -20,15 +24,17 @@ extension RaftNode {
         // election.
         skipsElection = isBehind && !skipsElection
         // Clear the leader even without campaigning, or this member would keep rejecting other candidates.
-        if !canCampaign || skipsElection {
+        if canCampaign, isVoteDurable, !skipsElection {
+          campaign()
+        } else {
           becomeFollower(term: currentTerm, leader: .none, &effects)
         }
-        if !skipsElection { campaign() }
       }
     }
   }
 
   private mutating func leaderTick(into effects: inout [Effect]) {
+    diskLag.tick(committed: commitIndex, durable: stableIndex)
     if electionElapsed >= settings.electionTicks {
       electionElapsed = 0
       // Abort a leadership transfer that has not finished within an election timeout.
@@ -291,6 +297,7 @@ extension RaftNode {
     heartbeatElapsed = 0
     transferee = .none
     uncommitted.removeAll()
+    diskLag = DiskLag()
     rounds = ReadIndexQueue()
     refuse(forwarded.removeAll(), into: &effects)
     termStart = lastIndex.next

@@ -5,21 +5,24 @@ extension RaftNode {
 
   mutating func append(_ request: AppendRequest, from leader: MemberID) {
     if installing != nil { return }
-    let previous = request.previous
-    // Committed entries are identical on all members, so acknowledge up to the commit index.
-    if previous.index < commitIndex {
+    var request = request
+    // Committed entries are identical on all members, so continue after the commit index.
+    if request.previous.index < commitIndex {
       if let index = contradiction(of: request) {
         queuedEffects.append(.contradiction(with: leader, at: index))
         return send(.contradicts(index), to: leader)
       }
-      return sendWhenDurable(.appendResponse(.accepted(commitIndex)), to: leader)
+      request.previous = log.lastCommitted
+      request.entries.removeAll { [commitIndex] in $0.index <= commitIndex }
     }
+
+    let previous = request.previous
     guard log.terms.contains(previous) || has(.uncheckedAppend) && previous.index <= lastIndex
     else {
       let hint = log.terms.lastEntry(through: previous.index, ofTermAtMost: previous.term)
       let response = AppendResponse.rejected(
         previous: previous.index, hint: hint, attempt: request.attempt)
-      return sendWhenDurable(.appendResponse(response), to: leader)
+      return send(.appendResponse(response), to: leader)
     }
     var known = 0
     while known < request.entries.count {
@@ -28,6 +31,8 @@ extension RaftNode {
       known += 1
     }
     if known < request.entries.count {
+      // The leader treats the message as lost, and sends the entries again.
+      if isDiskBacklogFull { return }
       let first = request.entries[known].index
       if first <= lastIndex {
         log.truncate(from: first)
@@ -38,7 +43,25 @@ extension RaftNode {
     }
     let last = request.entries.last?.index ?? previous.index
     log.commit(through: min(request.commit, last))
+    answerProbe(request.attempt, matching: last, from: leader)
     sendWhenDurable(.appendResponse(.accepted(last)), to: leader)
+  }
+
+  /// While the disk is slow, acknowledges what is durable already, once for each start of replication.
+  ///
+  /// Until its first acknowledgement, a follower gets only one message for each heartbeat. That would
+  /// make its clients wait for its disk after all.
+  private mutating func answerProbe(
+    _ attempt: UInt32, matching last: LogIndex, from leader: MemberID
+  ) {
+    // In the step that enters a term, all messages are held.
+    guard pendingPersists.waitTicks > 0, persistedHardState.term == currentTerm else { return }
+    if let answeredProbe, answeredProbe == (currentTerm, attempt) { return }
+    answeredProbe = (currentTerm, attempt)
+
+    // After a crash in a term that is not durable, an earlier leader could replace uncommitted entries.
+    let kept = isVoteDurable ? stableIndex : min(stableIndex, durableHardState.commit)
+    send(.appendResponse(.accepted(min(kept, last))), to: leader)
   }
 
   /// Returns the first index at which a request conflicts with a locally committed entry.

@@ -18,6 +18,7 @@ extension RaftNode {
       bytes += entry.payload.count
     }
     uncommitted.add(through: lastIndex, bytes: bytes)
+    diskLag.proposed(lastIndex)
     sendEntriesToAll()
   }
 

@@ -47,6 +47,8 @@ extension RaftNode {
       let slot = slot(of: member)
     else { return }
     transferee = member
+    // If the transfer fails, the disk must fall behind anew before it causes another one.
+    diskLag = DiskLag()
     // The target has an election timeout to catch up.
     electionElapsed = 0
     if progress[slot].matchIndex == lastIndex {

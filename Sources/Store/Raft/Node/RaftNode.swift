@@ -92,10 +92,13 @@ public struct RaftNode: Sendable {
   /// The proposed entries that are not yet committed.
   var uncommitted = InFlight()
   var transferee = MemberID.none
+  var diskLag = DiskLag()
   var rounds = ReadIndexQueue()
 
   // Follower state.
   var forwarded: ForwardedReads
+  /// The last start of replication that this member has answered without waiting for its disk.
+  var answeredProbe: (term: Term, attempt: UInt32)?
   /// The snapshot that is being installed.
   var installing: SnapshotMetadata?
   /// The lowest index of a snapshot from which this member may recover, once it has been demoted.
@@ -111,12 +114,18 @@ public struct RaftNode: Sendable {
   /// Effects other than sends and writes, such as loading entries and sending or installing snapshots.
   var queuedEffects: [Effect] = []
   var truncation: LogIndex?
-  private var pendingPersists = PendingPersists()
-  private var persistedHardState: HardState
-  /// The pending `persist` that records the commit of a membership change.
-  private var votersPersist: PersistNumber?
+
+  // The state of the disk.
+  var pendingPersists = PendingPersists()
+  /// The hard state of the last `persist` effect, and that of the last completed one.
+  var persistedHardState: HardState
+  var durableHardState: HardState
+  /// The pending `persist` that records the commit of a membership change, or that this member may vote.
+  var votersPersist: PersistNumber?
+  /// Whether the member could vote at its start, or as of the last `persist` effect.
+  var isConfirmationPersisted: Bool
   /// The last entry covered by a `persist` effect.
-  private var persistedThrough: LogIndex
+  var persistedThrough: LogIndex
 
   #if DEBUG || PLANTED_BUGS
     /// A deliberate bug that tests must detect.
@@ -145,6 +154,8 @@ public struct RaftNode: Sendable {
     bootstrap.isInitialMember = start.isInitialMember
     bootstrap.hasBegun = currentTerm > start.terms.base.term
     persistedHardState = start.hardState
+    durableHardState = start.hardState
+    isConfirmationPersisted = start.recoveryStatus == .normal
     persistedThrough = start.terms.lastIndex
     // With at most two voters, a vote for itself means that the other member was not the leader of this term.
     if votedFor == id, currentTerm == lastTerm, configuration.voters.count <= 2 {
@@ -202,9 +213,10 @@ public struct RaftNode: Sendable {
   }
 
   /// Whether proposals are accepted: the member is the leader, no leadership transfer is in progress, and the
-  /// uncommitted entries are within their size limit.
+  /// uncommitted and the unsynced entries are within their size limits.
   public var acceptsProposals: Bool {
     role == .leader && transferee == .none && uncommitted.bytes < settings.uncommittedBytes
+      && !isDiskBacklogFull
   }
 
   /// Whether a membership change would be accepted now. Only one may be in progress.
@@ -228,7 +240,7 @@ public struct RaftNode: Sendable {
   }
 
   /// Whether this member is the only voter.
-  var isAlone: Bool {
+  public var isAlone: Bool {
     configuration.voters.count == 1 && configuration.voters[0] == id
   }
 
@@ -266,97 +278,6 @@ public struct RaftNode: Sendable {
     }
     settle(into: &effects)
     checkInvariants()
-  }
-
-  /// Turns the step's output into effects, holding back messages until the state that they depend on is durable.
-  private mutating func settle(into effects: inout [Effect]) {
-    if hasLostState { return }
-    let isNewTerm =
-      currentTerm != persistedHardState.term || votedFor != persistedHardState.votedFor
-    let learnsVoters = log.committedMembership.map { $0 > persistedHardState.commit } ?? false
-    if isNewTerm || learnsVoters || votersPersist != nil {
-      // Hold all messages until the term, the vote and the commit of any membership change are durable. A member that
-      // learns of its removal exits, so it could not repeat that information after this member crashed.
-      heldMessages.append(contentsOf: sends)
-      sends.removeAll(keepingCapacity: true)
-    }
-    // A leader sends its entries in parallel with writing them.
-    releaseSends(into: &effects)
-    if isNewTerm || truncation != nil || lastIndex > persistedThrough || learnsVoters {
-      let persist = makePersist()
-      if learnsVoters { votersPersist = persist.number }
-      effects.append(.persist(persist))
-    } else if !heldMessages.isEmpty {
-      if pendingPersists.isEmpty {
-        swap(&sends, &heldMessages)
-        releaseSends(into: &effects)
-      } else {
-        pendingPersists.attach(heldMessages)
-        heldMessages.removeAll(keepingCapacity: true)
-      }
-    }
-    if !queuedEffects.isEmpty {
-      effects.append(contentsOf: queuedEffects)
-      queuedEffects.removeAll(keepingCapacity: true)
-    }
-    handOverCommitted(into: &effects)
-  }
-
-  private mutating func releaseSends(into effects: inout [Effect]) {
-    if sends.isEmpty { return }
-    effects.append(.send(sends))
-    sends.removeAll()
-  }
-
-  private mutating func makePersist() -> Persist {
-    let state = HardState(term: currentTerm, votedFor: votedFor, commit: commitIndex)
-    // A new commit index does not trigger a write unless it covers a membership change. It is included in any other
-    // write.
-    let changed = state != persistedHardState
-    persistedHardState = state
-    if let truncation {
-      pendingPersists.truncate(from: truncation)
-      persistedThrough = min(persistedThrough, LogIndex(truncation.rawValue - 1))
-    }
-    let entries =
-      lastIndex > persistedThrough ? persistedThrough.next...lastIndex : nil
-    persistedThrough = lastIndex
-    let number = pendingPersists.add(through: lastIndex, heldMessages: heldMessages)
-    if !heldMessages.isEmpty { heldMessages.removeAll() }
-    defer { truncation = nil }
-    return Persist(
-      number: number, truncateFrom: truncation, entries: entries, hardState: changed ? state : nil)
-  }
-
-  private mutating func persisted(_ number: PersistNumber, into effects: inout [Effect]) {
-    if let votersPersist, votersPersist <= number { self.votersPersist = nil }
-    while let done = pendingPersists.next(through: number) {
-      log.stabilize(through: done.through)
-      for message in done.heldMessages {
-        if message.to == id {
-          receive(message, into: &effects)
-        } else {
-          sends.append(message)
-        }
-      }
-    }
-    if role == .leader { advanceCommit(into: &effects) }
-    trimWindow()
-  }
-
-  private mutating func handOverCommitted(into effects: inout [Effect]) {
-    let through = min(commitIndex, stableIndex)
-    guard through > log.handedToApply, installing == nil else { return }
-    log.handedToApply = through
-    effects.append(.apply(through: through))
-  }
-
-  /// Resets the log to start after a snapshot, which makes pending log writes obsolete.
-  mutating func resetLog(to mark: EntryID) {
-    log.reset(to: mark)
-    truncation = nil
-    pendingPersists.truncate(from: mark.index.next)
-    persistedThrough = mark.index
   }
 
   // MARK: Helpers

@@ -137,7 +137,9 @@ extension Replica {
     from first: LogIndex, through last: LogIndex
   ) throws(LogError) -> ArraySlice<LogEntry> {
     if let held = node.heldEntries(first...last) { return held }
-    return try log.entries(from: first, through: last, maxBytes: Self.replayBytes)[...]
+    // Past the durable entries, the log may still have some that Raft has replaced.
+    let durable = min(last, node.stableIndex)
+    return try log.entries(from: first, through: durable, maxBytes: Self.replayBytes)[...]
   }
 
   /// Executes a committed command. The result depends only on the replicated state.
@@ -314,7 +316,8 @@ extension Replica {
     batch.removeAll()
     if !revisions.isEmpty { effects.append(.publish(store.completeRevision)) }
     effects.append(.writeToEngine)
-    let entries = applied.rawValue - flushedIndex.rawValue
+    // A flush cannot cover entries that the log lacks.
+    let entries = min(applied, node.stableIndex).rawValue - flushedIndex.rawValue
     if !isFlushing,
       entries >= configuration.snapshotCount || bytesSinceFlush >= configuration.snapshotLogBytes
     {

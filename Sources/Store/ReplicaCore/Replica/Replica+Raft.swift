@@ -16,6 +16,7 @@ extension Replica {
       next += 1
     }
     raftEffects.removeAll(keepingCapacity: true)
+    if !hasFailed { sendDueSnapshots(into: &effects) }
     if !hasFailed { raiseCommitIndexForSelfRemoval(in: &effects) }
     if (node.role, node.leader) != before {
       if has(.deniedForward) { failUndecided(before: term.next, into: &effects) }
@@ -31,8 +32,7 @@ extension Replica {
   /// Moves an `apply` effect ahead of a `persist`, so that clients of committed entries do not wait for an unrelated
   /// fsync.
   private func applyBeforePersisting(at position: Int) {
-    // A membership change must not become visible before its commit is durable.
-    guard case .persist = raftEffects[position], !node.hasUnappliedMembership else { return }
+    guard case .persist = raftEffects[position] else { return }
     let apply = raftEffects[(position + 1)...].firstIndex {
       if case .apply = $0 { true } else { false }
     }
@@ -44,6 +44,8 @@ extension Replica {
     let wasLeader = node.role == .leader
     let (hadLeader, term) = (node.leader != .none, node.currentTerm)
     node.step(event, into: &raftEffects)
+    // A truncation lowers the index, and must do so before the entries that replace it are applied.
+    if !has(.engineAhead) { store.loggedIndex = node.stableIndex }
     // A failed leader is given up within its term, before the pre-vote. A transfer skips that.
     if hadLeader, node.currentTerm != term { successionTicks = configuration.raft.electionTicks }
     if wasLeader, node.role != .leader { endServing(into: &effects) }
@@ -51,9 +53,7 @@ extension Replica {
 
   private func execute(_ effect: KeelsonRaft.Effect, into effects: inout [ReplicaEffect]) {
     switch effect {
-    case .persist(let persist):
-      if !effects.isEmpty, !mayBeRemovingItself { beforeSync?(&effects) }
-      if execute(persist, into: &effects) { stepNode(.persisted(persist.number), into: &effects) }
+    case .persist(let changes): persist(changes, into: &effects)
     case .apply(let through):
       // Entries are applied in order, so new ones must queue behind those that are already waiting.
       let mustWait = hasWaitingEntries && through > applyLimit
@@ -74,7 +74,7 @@ extension Replica {
       }
     case .sendSnapshot(let member):
       snapshotsInFlight[member] = node.lastApplied
-      effects.append(.sendSnapshot(to: member))
+      dueSnapshots.append((member, node.lastApplied))
     case .install(let metadata): installSnapshot(metadata, into: &effects)
     case .serveReads(let reads, let index):
       let timeout = configuration.forwardTimeout ?? .seconds(60)
@@ -98,55 +98,21 @@ extension Replica {
   /// empty member needs a snapshot. Hiding the first entry from Raft forces that.
   var exposesFirstEntry: Bool { node.terms.base.index == .zero && node.lastApplied > .zero }
 
-  private func execute(_ persist: Persist, into effects: inout [ReplicaEffect]) -> Bool {
-    do throws(LogError) {
-      if let from = persist.truncateFrom { try log.truncateSuffix(from: from) }
-      if let entries = persist.entries {
-        for entry in node.entries(entries) { try log.append(entry) }
-      }
-      if var hardState = persist.hardState {
-        if has(.forgottenVote) { hardState.votedFor = .none }
-        try log.setHardState(hardState)
-      }
-      appendedBytes += log.bufferedBytes
-      if has(.earlyOwnCount), node.role == .leader { return true }
-      try log.sync()
-      prepareLog(into: &effects)
-      return true
-    } catch {
-      fail("\(error)", into: &effects)
-      return false
+  /// Starts the snapshots that were waiting for the log. A snapshot is read from the engine, and must include what
+  /// was applied when Raft asked for it, such as the addition of its receiver.
+  private func sendDueSnapshots(into effects: inout [ReplicaEffect]) {
+    while let first = dueSnapshots.first, first.applied <= node.stableIndex {
+      dueSnapshots.removeFirst()
+      effects.append(.sendSnapshot(to: first.member))
     }
-  }
-
-  /// Schedules preallocation of the next log segment. A nearly idle member needs none, and on a full disk one attempt
-  /// per second is enough.
-  private func prepareLog(into effects: inout [ReplicaEffect]) {
-    guard appendedBytes >= configuration.snapshotLogBytes / 64, now >= nextPreparation else {
-      return
-    }
-    guard let work = log.beginPreparation() else { return }
-    nextPreparation = now + .seconds(1)
-    effects.append(.prepareLog(.segment(work)))
-  }
-
-  /// Schedules a write of the file that records how far the log is synced. It runs on another thread, so that client
-  /// writes do not wait for it, one second after the file becomes stale unless `atOnce` is set.
-  func markLog(atOnce: Bool = false, into effects: inout [ReplicaEffect]) {
-    guard log.hasUnmarkedSync, !hasFailed else {
-      nextMark = nil
-      return
-    }
-    let due = nextMark ?? now + .seconds(1)
-    nextMark = due
-    if now < due, !atOnce { return }
-    nextMark = nil
-    if let work = log.beginMark() { effects.append(.prepareLog(.mark(work))) }
   }
 
   /// Installs a received snapshot, which is already durable next to the current engine. Resetting the log is the commit
   /// point: after a crash, the next start completes the switch.
   private func installSnapshot(_ metadata: SnapshotMetadata, into effects: inout [ReplicaEffect]) {
+    // The queue may have the current term. Raft need not learn the result, because this replica ends.
+    _ = syncLog(into: &effects)
+    if hasFailed { return }
     do throws(LogError) {
       // Record a vote for the leader, because the member may have voted in this term before it lost its data.
       var state = log.hardState
@@ -179,16 +145,21 @@ extension Replica {
     stepRaft(.transfer(to: configuration.member), into: &effects)
   }
 
-  /// Transfers leadership if this member cannot serve until its engine catches up. Members that are also behind
-  /// decline, so the candidates are tried in rotation.
+  /// Transfers leadership if this member cannot serve until its engine catches up, or if its disk is far behind the
+  /// others'. Members that are also behind decline, so the candidates are tried in rotation.
   func transferLeadershipIfBehind(into effects: inout [ReplicaEffect]) {
-    guard hasWaitingEntries, node.acceptsProposals, awaitsEngine else { return }
+    let isEngineBehind = hasWaitingEntries && node.acceptsProposals && awaitsEngine
+    let isDiskBehind = node.isDiskFarBehind && !isTransferring
+    guard isEngineBehind || isDiskBehind else { return }
+
     let successors = node.followers.filter {
-      $0.isActive && $0.matchIndex == node.lastIndex && node.configuration.isVoter($0.member)
+      $0.isActive && $0.matchIndex >= node.commitIndex && node.configuration.isVoter($0.member)
     }.map(\.member)
     guard let next = successors.first(where: { $0 > lastSuccessor }) ?? successors.first
     else { return }
     lastSuccessor = next
+    isTransferring = true
+    if isDiskBehind { effects.append(.diskFarBehind(successor: next)) }
     stepRaft(.transfer(to: next), into: &effects)
   }
 
@@ -196,6 +167,7 @@ extension Replica {
   private func endServing(into effects: inout [ReplicaEffect]) {
     isServing = false
     snapshotsInFlight = [:]
+    dueSnapshots = []
     recorded = []
     catchUpRound = nil
     renewsAtOnce = false

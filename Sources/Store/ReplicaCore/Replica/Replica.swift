@@ -11,8 +11,8 @@ internal import Synchronization
 /// Its only I/O is through the log's file system: it has no clock, threads or sockets. One thread uses a replica, while
 /// other threads read the store concurrently.
 ///
-/// Invariant: applied ≤ durable in the log. So the engine is never ahead of the log, and the log is truncated only up
-/// to what the engine has flushed.
+/// Invariant: the engine has only entries that are durable in the log, and the log is truncated only up to what the
+/// engine has flushed. The store in memory may be ahead of both, with entries that a quorum has stored.
 public final class Replica {
   /// The requester that waits for an entry's result.
   enum Origin {
@@ -63,12 +63,15 @@ public final class Replica {
   /// The number of leases that have expired on this member.
   public internal(set) var expiredLeases: UInt64 = 0
 
-  /// Called before each fsync with the step's effects so far. None of them depends on the pending write, so the owner
-  /// may execute and remove a prefix of them. This lets a leader replicate entries in parallel with its own write. If
-  /// nil, all effects are returned at the end of the step.
+  /// Called before a sole voter syncs its log within a step, with the step's effects so far. None of them depends on
+  /// the pending write, so the owner may execute and remove a prefix of them. If nil, all effects are returned at the
+  /// end of the step.
   public var beforeSync: ((inout [ReplicaEffect]) -> Void)?
 
   let log: WriteAheadLog
+  var logQueue = LogQueue()
+  /// The last `persist` effect that the log's current write completes.
+  var persistInWrite: PersistNumber?
   private(set) var alarms: ActiveAlarms
   /// Whether leases may be renewed without the replica.
   var renewsAtOnce = false
@@ -77,7 +80,7 @@ public final class Replica {
   /// The last term of a `leaderIgnoresTerms` event.
   var uncheckedTerm = Term.zero
   /// Whether this leader accepts no proposals because it is transferring leadership.
-  private(set) var isTransferring = false
+  var isTransferring = false
   /// For how many more ticks the successor of a live leader is expected to take over.
   var successionTicks = 0
   var catchUpRound: CatchUpRound?
@@ -142,6 +145,8 @@ public final class Replica {
   /// The members that are receiving a snapshot, each with an index that its snapshot covers. Later entries are kept in
   /// the log, or the receiver would immediately need another snapshot.
   var snapshotsInFlight: [MemberID: LogIndex] = [:]
+  /// The snapshots that wait until the log is durable up to the applied index at which Raft asked for them.
+  var dueSnapshots: [(member: MemberID, applied: LogIndex)] = []
   /// Whether the startup replay has finished.
   private(set) var hasStarted = false
   private var isStopping = false
@@ -246,7 +251,8 @@ public final class Replica {
   public var logTerms: TermRuns { node.terms }
   /// Returns the log entries from `first` on, for checks in tests.
   package func logEntries(from first: LogIndex) throws(LogError) -> [LogEntry] {
-    try log.entries(from: first, through: log.lastIndex, maxBytes: .max)
+    try log.entries(from: first, through: node.stableIndex, maxBytes: .max)
+      + node.unstableEntries.filter { $0.index >= first }
   }
   /// The file and offset of the log's last write, for tests that corrupt earlier data.
   package var lastWrite: (path: String, offset: Int)? { log.lastWrite }
@@ -322,6 +328,12 @@ public final class Replica {
       applyWaiting(into: &effects)
       proposeDue(into: &effects)
       markLog(into: &effects)
+    case .logWritten(let now):
+      advance(to: now)
+      if isLogWriteDone { finishLogWrite(into: &effects) }
+    case .removeSpareLogFiles(let now):
+      advance(to: now)
+      removeSpareLogFiles()
     case .engineFlushed(let through): engineFlushed(through, into: &effects)
     case .deletionsWritten: effects.append(.publish(store.completeRevision))
     case .tick(let now):
@@ -329,6 +341,7 @@ public final class Replica {
       if successionTicks == 1 { effects.append(.statusChanged) }
       successionTicks = max(0, successionTicks - 1)
       stepRaft(.tick, into: &effects)
+      expirePending(into: &effects)
       expireUndecided(into: &effects)
       expireReads(into: &effects)
       if !hasFailed { transferLeadershipIfBehind(into: &effects) }
@@ -365,6 +378,10 @@ public final class Replica {
       renewsAtOnce = false
       leases.setRenewsAtOnce(false)
       proposeRemainders(into: &effects)
+    case .stop:
+      if let synced = syncLog(into: &effects) {
+        stepRaft(.persisted(synced), into: &effects)
+      }
       markLog(atOnce: true, into: &effects)
     }
     if isTransferring { isTransferring = node.role == .leader && !node.acceptsProposals }
@@ -416,12 +433,8 @@ public final class Replica {
       node.role == .leader ? max(lagging, node.firstNeededIndex.rawValue - 1) : lagging
     let held = heldForSnapshots(behind: LogIndex(lagging))
     let aged = hasPeers ? log.lastIndex(beforeNewest: configuration.catchUpBytes) : through
-    do throws(LogError) {
-      try log.truncatePrefix(through: min(through, held, aged, LogIndex(needed)))
-      stepRaft(.truncated(through: LogIndex(log.firstIndex.rawValue - 1)), into: &effects)
-    } catch {
-      fail("\(error)", into: &effects)
-    }
+    log.dropPrefix(through: min(through, held, aged, LogIndex(needed)))
+    stepRaft(.truncated(through: LogIndex(log.firstIndex.rawValue - 1)), into: &effects)
   }
 
   /// Returns the last entry that may be truncated without affecting followers that are catching up after a snapshot.
@@ -452,8 +465,8 @@ public final class Replica {
   /// Traps if Raft, the log and the engine are inconsistent.
   public func checkInvariants() {
     invariant(
-      node.lastApplied <= log.durableIndex,
-      "applied \(node.lastApplied) is past the durable log, \(log.durableIndex)")
+      flushedIndex <= node.stableIndex,
+      "the engine flushed \(flushedIndex) of \(node.stableIndex) durable entries")
     invariant(
       flushedIndex <= node.lastApplied,
       "the engine flushed \(flushedIndex) of \(node.lastApplied) applied")

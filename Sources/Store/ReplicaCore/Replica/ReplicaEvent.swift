@@ -93,6 +93,10 @@ public enum ReplicaEvent: Sendable {
   case requests([ReplicaRequest], MonotonicTime)
   /// The `nextTimer` deadline has passed. Early or extra timer events are harmless.
   case timer(MonotonicTime)
+  /// The write from `beginLogWrite` is done. Early or extra events are harmless.
+  case logWritten(MonotonicTime)
+  /// Delete the log's recycled and preallocated files with its next write, because disk space is short.
+  case removeSpareLogFiles(MonotonicTime)
   /// The engine has flushed all entries up to this index.
   case engineFlushed(through: LogIndex)
   /// A large range deletion has written all its tombstones (`Store.writeTombstones`), so more events can be published.
@@ -116,11 +120,13 @@ public enum ReplicaEvent: Sendable {
   case transferLeadership(to: MemberID)
   /// The member is about to stop, so checkpoint the remaining lease TTLs.
   case prepareStop(MonotonicTime)
+  /// The last event before a stop. It blocks until the log is durable, so that the engine can take all applied entries.
+  case stop
 }
 
 /// An action that the replica's owner must perform, in the order given.
 public enum ReplicaEffect: Sendable {
-  /// Complete a request. Any write that it reports is durable and applied.
+  /// Complete a request. Any write that it reports is durable on a quorum, and applied here.
   case respond(RequestID, Result<ReplicaResponse, ProposalError>)
   /// A new revision is visible to readers: notify the watches.
   case publish(Revision)
@@ -151,6 +157,8 @@ public enum ReplicaEffect: Sendable {
   /// This member and another have committed different entries from the given index on. Neither overwrites the other:
   /// alert an operator. May be repeated.
   case contradicted(by: MemberID, at: LogIndex)
+  /// This leader is transferring its leadership, because its disk is much slower than the others'.
+  case diskFarBehind(successor: MemberID)
   /// The member was removed and may stop. Unless `isHeard`, the remaining members may not know of the removal yet.
   case retired(isHeard: Bool)
   /// Members, alarms or the ID of the store's history have changed.

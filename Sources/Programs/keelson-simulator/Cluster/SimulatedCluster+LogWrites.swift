@@ -1,0 +1,60 @@
+import KeelsonClientHistory
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonWriteAheadLog
+
+/// Disks with a latency of their own: a replica goes on with messages and clients while its log is written.
+extension SimulatedCluster {
+  /// Draws the duration of one write and its sync, which is occasionally long.
+  func diskLatency(of member: SimulatedMember) -> Duration {
+    if areFaultsSuspended { return .microseconds(50 + below(600)) }
+    guard member.slowUntil > now || below(300) == 0 else {
+      return .microseconds(50 + below(600)) + settings.syncDelay(of: member.id)
+    }
+    count(\.slowWrites)
+    return .microseconds(below(150_000))
+  }
+
+  /// Starts the next write of a member's log, if one is needed.
+  func beginLogWrite(at member: SimulatedMember) {
+    guard member.replica?.needsLogWrite == true else { return }
+    step(member) { replica, effects in
+      guard let write = replica.beginLogWrite(into: &effects) else { return }
+      queue.plan(
+        .logWrite(write, member.id, incarnation: member.incarnation),
+        at: now + diskLatency(of: member))
+    }
+  }
+
+  /// Lets a write reach the disk, unless that hangs. A crash before this moment loses the whole write.
+  func complete(_ write: LogWrite, at member: SimulatedMember) {
+    if member.hungUntil > now, !areFaultsSuspended {
+      return queue.plan(
+        .logWrite(write, member.id, incarnation: member.incarnation), at: now + .milliseconds(10))
+    }
+    write.run()
+    step(member, .logWritten(member.time(now)))
+  }
+
+  /// Makes a disk hang for a while. Its machine, or all of them, may lose power before it recovers.
+  func hangDisk(of victim: SimulatedMember) {
+    let milliseconds = 1 + below(2_000)
+    victim.hungUntil = now + .milliseconds(milliseconds)
+    let powerLoss = now + .milliseconds(below(milliseconds))
+    let struck = [[], [], [victim], [victim], members][below(5)]
+    for member in struck {
+      queue.plan(.powerLoss(member.id, incarnation: member.incarnation), at: powerLoss)
+    }
+  }
+
+  /// Checks that a restarted member still knows of each membership change that it had applied.
+  func checkMembershipSurvived(at member: SimulatedMember) {
+    guard let replica = member.replica, let change = member.appliedChange,
+      change.instance == member.instance, member.health == .sound,
+      replica.commitIndex <= change.after
+    else { return }
+    fail(.durability, "\(member.id) has forgotten the membership change after \(change.after)")
+  }
+}

@@ -1,0 +1,42 @@
+internal import KeelsonPrimitives
+
+/// Compares a leader's disk with those of its followers, by timing one entry after another from its
+/// proposal to its commit, and to its own sync.
+struct DiskLag: Sendable {
+  private struct Sample: Sendable {
+    let index: LogIndex
+    var ticks = 0
+    /// The age at which the entry was committed without the leader's disk.
+    var commitTicks: Int?
+  }
+
+  /// How many election timeouts an entry must wait for the leader's disk.
+  private static let timeouts = 2
+  /// How many times as long as the commit the leader's sync must take. Among equally slow disks the
+  /// ratio is at most two, because an entry waits for at most one earlier sync.
+  private static let ratio = 4
+
+  private var sample: Sample?
+
+  /// Starts timing an entry that has just been proposed, unless another is being timed.
+  mutating func proposed(_ index: LogIndex) {
+    if sample == nil {
+      sample = Sample(index: index)
+    }
+  }
+
+  mutating func tick(committed: LogIndex, durable: LogIndex) {
+    guard var timed = sample.take(), timed.index > durable else { return }
+    timed.ticks += 1
+    if timed.commitTicks == nil, timed.index <= committed {
+      timed.commitTicks = timed.ticks
+    }
+    sample = timed
+  }
+
+  /// Returns whether a quorum of other members has much faster disks than the leader.
+  func isFarBehind(electionTicks: Int) -> Bool {
+    guard let sample, let commitTicks = sample.commitTicks else { return false }
+    return sample.ticks >= max(Self.timeouts * electionTicks, Self.ratio * commitTicks)
+  }
+}

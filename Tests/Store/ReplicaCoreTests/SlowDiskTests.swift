@@ -1,0 +1,223 @@
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonWriteAheadLog
+import Testing
+
+@testable import KeelsonReplicaCore
+
+@Suite("Replicas with slow disks")
+struct SlowDiskTests {
+  private typealias Machine = ReplicaGroup.Machine
+
+  /// Three members that forward writes, with the leader first.
+  private struct Scene {
+    let group: ReplicaGroup
+    let leader: Machine
+    let followers: [Machine]
+
+    init(_ configure: @escaping (inout ReplicaConfiguration) -> Void = { _ in }) throws {
+      group = try ReplicaGroup(3)
+      group.configure = {
+        $0.forwardTimeout = .seconds(7)
+        configure(&$0)
+      }
+      for machine in group.machines {
+        group.crash(machine)
+        try group.start(machine)
+      }
+      try group.settle()
+      let leader = try #require(group.leader)
+      self.leader = leader
+      followers = group.machines.filter { $0 !== leader }
+    }
+
+    /// Writes at the current leader, and returns whether that completed without any tick.
+    @discardableResult
+    func put(bytes: Int = 1) throws -> Bool {
+      let leader = try #require(group.leader)
+      let operation = PutOperation(key: [1], value: Bytes(repeating: 7, count: bytes))
+      return succeeded(group.propose(.store(.put(operation)), at: leader), at: leader)
+    }
+
+    /// Returns whether a linearizable read completes without any tick.
+    func reads(at machine: Machine) -> Bool {
+      succeeded(group.request(at: machine) { .read($0) }, at: machine)
+    }
+
+    func succeeded(_ id: RequestID, at machine: Machine) -> Bool {
+      if case .success = machine.responses[id] { true } else { false }
+    }
+
+    /// Writes once in each tick.
+    func load(ticks: Int) throws {
+      for _ in 0..<ticks {
+        if group.leader != nil { try put() }
+        group.tick()
+      }
+    }
+  }
+
+  @Test("write, read and renew leases without waiting for one disk", arguments: [true, false])
+  func majoritySetsThePace(isLeaders: Bool) throws {
+    let scene = try Scene()
+    let slow = isLeaders ? scene.leader : scene.followers[0]
+    slow.syncTicks = .max
+    let lease = LeaseID(5)
+    scene.group.propose(.store(.grantLease(lease, seconds: 10)), at: scene.leader)
+
+    for _ in 0..<10 {
+      #expect(try scene.put())
+      #expect(scene.reads(at: slow))
+      let renewal = scene.group.request(at: scene.leader) { .renewLease($0, lease) }
+      #expect(scene.succeeded(renewal, at: scene.leader))
+      scene.group.tick()
+    }
+    let replica = try #require(slow.replica)
+    #expect(replica.appliedIndex.rawValue >= replica.stableIndex.rawValue + 11)
+    #expect(scene.group.leader === scene.leader)
+  }
+
+  @Test("keep the engine behind the log, and start again after a crash")
+  func engineStaysBehind() throws {
+    let scene = try Scene()
+    let slow = scene.followers[0]
+    for _ in 0..<5 { try scene.put() }
+    slow.syncTicks = .max
+    for _ in 0..<5 { try scene.put() }
+    let store = try #require(slow.replica).store
+    scene.group.propose(.store(.compact(store.currentRevision)), at: scene.leader)
+
+    while store.compactSlice() {}
+    try store.purgeAll()
+    #expect(try store.flush() <= #require(slow.replica).stableIndex)
+    scene.group.crash(slow)
+    slow.syncTicks = 0
+    try scene.group.start(slow)
+    let restarted = try #require(slow.replica).store
+    #expect(try restarted.range(RangeOperation(KeyRange([1]))).records.count == 1)
+
+    scene.group.tick(5)
+    while restarted.compactSlice() {}
+    #expect(try restarted.hashKV() == #require(scene.leader.replica).store.hashKV())
+  }
+
+  @Test("hand over from a leader whose disk hangs, which then serves as a follower")
+  func handover() throws {
+    let scene = try Scene()
+    scene.leader.syncTicks = .max
+    try scene.load(ticks: 15)
+    #expect(scene.group.leader === scene.leader)
+    try scene.load(ticks: 10)
+    #expect(scene.group.leader !== scene.leader)
+    #expect(scene.leader.handovers == 1)
+
+    // Its acknowledgements wait, but the new leader still sends it each entry at once.
+    for _ in 0..<300 {
+      #expect(try scene.put())
+      #expect(scene.reads(at: scene.leader))
+    }
+  }
+
+  @Test("keep their leader if no majority has faster disks", arguments: [3, 12, 30, 47])
+  func noFlapping(syncTicks: Int) throws {
+    for fastFollowers in 0...1 {
+      let scene = try Scene()
+      for machine in [scene.leader] + scene.followers.dropFirst(fastFollowers) {
+        machine.syncTicks = syncTicks
+      }
+      // The disks are out of step, so that an entry can miss the leader's write and make the others'.
+      try scene.put()
+      scene.leader.write?.ticks -= syncTicks / 2
+      try scene.load(ticks: 300)
+      #expect(scene.leader.handovers == 0)
+      #expect(scene.group.leader === scene.leader)
+    }
+  }
+
+  @Test("elect a leader when all disks are slow")
+  func slowElection() throws {
+    let scene = try Scene()
+    for machine in scene.followers { machine.syncTicks = 8 }
+    scene.group.crash(scene.leader)
+    try scene.group.settle()
+    #expect(scene.group.leader !== scene.leader)
+  }
+
+  @Test("time out a write that only one disk stores, and acknowledge nothing")
+  func majorityHangs() throws {
+    let scene = try Scene()
+    for machine in scene.followers { machine.syncTicks = .max }
+    let put = Command.store(.put(PutOperation(key: [1], value: [2])))
+    let id = scene.group.propose(put, at: scene.leader)
+    scene.group.tick(69)
+    #expect(scene.leader.responses[id] == nil)
+    #expect(scene.reads(at: scene.followers[0]))
+
+    scene.group.tick(2)
+    guard case .failure(.timeout) = scene.leader.responses.removeValue(forKey: id) else {
+      Issue.record("the write has not timed out")
+      return
+    }
+    for machine in scene.followers { machine.syncTicks = 0 }
+    scene.group.tick(2)
+    #expect(scene.leader.responses[id] == nil, "a request gets only one response")
+    #expect(try scene.put())
+  }
+
+  @Test("take no more entries at the limit, report the stall, and catch up afterwards")
+  func bound() throws {
+    let scene = try Scene {
+      $0.raft.unsyncedBytes = 50_000
+      $0.raft.inFlightBytes = 40_000
+    }
+    let slow = scene.followers[0]
+    let replica = try #require(slow.replica)
+    slow.syncTicks = .max
+    try scene.load(ticks: 15)
+    #expect(!replica.isStalledByDisk)
+
+    for _ in 0..<40 {
+      #expect(try scene.put(bytes: 10_000))
+      scene.group.tick()
+    }
+    #expect(replica.isStalledByDisk)
+    let waiting = replica.node.unstableEntries.reduce(0) { $0 + $1.payload.count }
+    #expect(waiting < 50_000 + RaftLimits.raftAppendBytes)
+    #expect(try replica.lastIndex < #require(scene.leader.replica).lastIndex)
+
+    slow.syncTicks = 0
+    scene.group.tick(5)
+    #expect(!replica.isStalledByDisk)
+    #expect(replica.stableIndex == scene.leader.replica?.lastIndex)
+  }
+
+  @Test("apply a membership change only when its commit is durable")
+  func membership() throws {
+    let scene = try Scene()
+    let slow = scene.followers[0]
+    slow.syncTicks = .max
+    let learner = ClusterMember(
+      id: MemberID(9), name: "", peerURLs: ["m9"], clientURLs: [], isLearner: true)
+    let id = scene.group.propose(.membership(.add(learner)), at: scene.leader)
+    scene.group.tick(12)
+    #expect(scene.succeeded(id, at: scene.leader))
+    #expect(slow.replica?.cluster.members.count == 3)
+    #expect(slow.replica?.isStalledByDisk == true)
+
+    slow.syncTicks = 0
+    scene.group.tick()
+    #expect(slow.replica?.cluster.members.count == 4)
+  }
+
+  @Test("sync what is applied before they stop")
+  func stop() throws {
+    let scene = try Scene()
+    let slow = scene.followers[0]
+    slow.syncTicks = .max
+    for _ in 0..<5 { try scene.put() }
+    scene.group.step(slow, .stop)
+    let replica = try #require(slow.replica)
+    #expect(try replica.store.flush() == replica.appliedIndex)
+  }
+}
