@@ -26,10 +26,20 @@ final class HealthSampler: Sendable {
       health.report(thresholds.problems(in: values, at: seconds), from: .metrics)
       let status = member.status
       let lag = learners.problem(with: member.learnerProgress, committed: status.commitIndex)
-      health.report([lag, checkDisks(storeBytes: status.sizeOnDiskBytes)], from: .resources)
+      let space = checkDisks(storeBytes: status.sizeOnDiskBytes)
+      health.report([lag, checkSyncs(), space], from: .resources)
       try await Task.sleep(for: .seconds(EtcdLimits.recentSampleSeconds))
       health.report([checkReads()], from: .reads)
     }
+  }
+
+  private func checkSyncs() -> Problem? {
+    guard member.hasSlowDisk else { return nil }
+    let directory = member.configuration.logDirectory ?? member.configuration.dataDirectory
+    return Problem(
+      .diskSlow, .warning, "the disk is slow or hangs",
+      advice: "Writes wait only if a majority of the members has slow disks. Check this disk.",
+      details: [.init("directory", directory)])
   }
 
   /// The log may grow by what is kept for followers, and a snapshot from the leader is a second copy of the store.

@@ -28,6 +28,7 @@ package struct Problem: Hashable, Sendable {
     case shuttingDown = "shutting_down"
     case peerUnreachable = "peer_unreachable"
     case learnerBehind = "learner_behind"
+    case diskSlow = "disk_slow"
     case diskNearlyFull = "disk_nearly_full"
     case storeNearlyFull = "store_nearly_full"
     case settingsOutdated = "settings_outdated"
