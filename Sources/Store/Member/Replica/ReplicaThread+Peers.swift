@@ -50,6 +50,7 @@ extension ReplicaThread {
   /// What keeps this member from serving at present, if anything.
   private var trouble: Availability.Cause? {
     if isRemoved { return .removed }
+    if replica.isStalledByDisk { return .stalled }
     return replica.leader == .none ? .leaderless : nil
   }
 
