@@ -22,6 +22,8 @@ struct DebugLogTests {
     }
 
     try await awaitLine("the role, the term or the leader has changed", "role=leader")
+    try await awaitLine("sent a vote request")
+    try await awaitLine("received a vote response", "granted=true")
     try await awaitLine("the cluster has these members", leader.peerURL())
     try await awaitLine("opened a connection to a member", "purpose=entries")
     try await awaitLine("accepted a connection from a member")

@@ -168,7 +168,10 @@ final class ReplicaThread: @unchecked Sendable {
     }
     // Admit reads before the messages: a message that completes one ReadIndex round starts the next, which then
     // includes them.
-    if !contents.messages.isEmpty { admitReads(at: now) }
+    if !contents.messages.isEmpty {
+      logElection(contents.messages)
+      admitReads(at: now)
+    }
     processPeerEvents(now)
     if let due = replica.nextTimer, due <= now { replica.step(.timer(now), into: &effects) }
     if !contents.submissions.isEmpty || !contents.reads.isEmpty { admit(at: now) }
@@ -415,6 +418,7 @@ final class ReplicaThread: @unchecked Sendable {
         index += 1
       }
     }
+    logElection(outgoing)
     shared.peers?.send(outgoing)
     outgoing.removeAll()
   }
