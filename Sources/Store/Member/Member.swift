@@ -306,9 +306,6 @@ public final class Member: Sendable {
 
   // MARK: Maintenance
 
-  /// Starts reclaiming the disk space of compacted history in the background, and returns immediately.
-  public func defragment() { shared.engineWork.requestReclaim() }
-
   /// Rejects new proposals, completes the accepted ones, checkpoints the leases, flushes, and joins the member's
   /// threads. A second call waits for the first. Must not be called from a completion.
   public func stop() {

@@ -9,4 +9,6 @@ public enum MemberLimits {
   public static let forwardBytes = 1_048_576
   /// The maximum size of the lines that wait for one output of the process's log. The oldest ones are dropped.
   public static let queuedLogLineBytes = 1_048_576
+  /// The maximum number of calls that wait for the next defragmentation. Further ones fail with ResourceExhausted.
+  public static let waitingDefragmentations = 1_024
 }

@@ -34,6 +34,12 @@ extension Member {
     }
   }
 
+  func defragment() async -> Result<Int64, ProposalError> {
+    await withCheckedContinuation { continuation in
+      defragment { continuation.resume(returning: $0) }
+    }
+  }
+
   func renew(_ lease: LeaseID) async -> Result<Int64, ProposalError> {
     await withCheckedContinuation { continuation in
       renewLease(lease) { continuation.resume(returning: $0) }
@@ -208,10 +214,43 @@ struct MemberTests {
       member.compact(Revision(100), physical: true) { continuation.resume(returning: $0) }
     }
     #expect(again.error == .store(.compacted))
-    // Space is reclaimed in the background, and nothing waits for that, not even a stop.
-    member.defragment()
-    #expect(await member.put("k", "after").isSuccess)
-    #expect(try member.value("k") == "after")
+  }
+
+  @Test("completes concurrent defragmentations only when the space is free")
+  func defragmentation() async throws {
+    let member = try start()
+    defer { member.stop() }
+    let value = String(repeating: "v", count: 50_000)
+    for _ in 0..<40 { _ = await member.put("k", value) }
+    #expect(await member.defragment().isSuccess)
+    #expect(member.status.sizeOnDiskBytes > 2_000_000)
+
+    #expect(await member.applyCommand(.store(.compact(Revision(41)))).isSuccess)
+    let freed = try await withThrowingTaskGroup(of: Int64.self) { group in
+      for _ in 0..<5 {
+        group.addTask {
+          let bytes = try await member.defragment().get()
+          #expect(member.status.sizeOnDiskBytes < 200_000)
+          return bytes
+        }
+      }
+      return try await group.reduce(0, max)
+    }
+    #expect(freed > 1_800_000)
+    #expect(try member.value("k") == value)
+  }
+
+  @Test("ends every defragmentation when it stops, and refuses later ones")
+  func defragmentationAtStop() async throws {
+    let member = try start()
+    let results = Mutex<[Result<Int64, ProposalError>]>([])
+    for _ in 0..<10 { member.defragment { result in results.withLock { $0.append(result) } } }
+    member.stop()
+
+    let ended = results.withLock { $0 }
+    #expect(ended.count == 10)
+    #expect(ended.allSatisfy { $0.isSuccess || $0.error == .stopped })
+    #expect(await member.defragment().error == .stopped)
   }
 
   @Test("raises the alarm when the quota is used up, and clears it by itself")

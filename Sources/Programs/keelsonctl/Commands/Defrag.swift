@@ -1,7 +1,10 @@
 internal import ArgumentParser
 internal import KeelsonClient
 internal import KeelsonDescriptors
+internal import KeelsonEtcdProtocol
 internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import SwiftProtobuf
 
 struct Defrag: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -9,8 +12,11 @@ struct Defrag: AsyncParsableCommand {
     abstract: "Defragments members, to free the disk space of deleted data.",
     usage: "keelsonctl defrag [options]",
     discussion: """
-      Keelson also does this by itself, but later. With --data-dir, the command works on the \
-      files of a member that is not running.
+      Keelson also does this by itself, but later. The command waits until each member has \
+      freed the space, without a time limit unless you set --command-timeout. The member serves \
+      requests meanwhile, and finishes even if the command is interrupted.
+
+      With --data-dir, the command works on the files of a member that is not running.
       """,
     examples: [
       "keelsonctl defrag --cluster",
@@ -38,13 +44,20 @@ struct Defrag: AsyncParsableCommand {
       return try rewrite(dataDir)
     }
     let session = try Session(global, tables: true)
+    let timeout: Timeout =
+      global.connection.commandTimeout == nil ? .unlimited : .after(session.settings.commandTimeout)
     var failures = 0
     for endpoint in try await session.endpoints(ofCluster: cluster.cluster) {
       let begin = ContinuousClock.now
       do {
-        try await session.settings.client(of: [endpoint]).defragment()
+        let client = try session.settings.client(of: [endpoint])
+        let response = try await client.defragment(timeout: timeout)
         let took = GoSyntax.text(ContinuousClock.now - begin)
         Output.write("Finished defragmenting etcd member[\(endpoint)]. took \(took)\n")
+        // Standard output stays that of etcdctl, which scripts read.
+        if let bytes = response.freedBytes {
+          Output.writeError("Freed \(ByteCount.text(bytes)) of disk space.\n")
+        }
       } catch {
         let took = GoSyntax.text(ContinuousClock.now - begin)
         Output.writeError(
@@ -56,6 +69,7 @@ struct Defrag: AsyncParsableCommand {
     }
     if failures > 0 { throw Failure(.error, "") }
   }
+
   private func rewrite(_ directory: String) throws {
     let begin = ContinuousClock.now
     do {
@@ -70,5 +84,14 @@ struct Defrag: AsyncParsableCommand {
     } catch let error as MemberError {
       throw Failure(.error, "\(error)")
     }
+  }
+}
+
+extension DefragmentResponse {
+  /// The disk space that the member has freed, if it reports that.
+  fileprivate var freedBytes: Int64? {
+    var fields = message
+    fields.clearHeader()
+    return (try? fields.serializedBytes() as Bytes).flatMap(FreedBytesField.read(from:))
   }
 }

@@ -102,9 +102,19 @@ struct MaintenanceService: Sendable {
   }
 
   private func defragment(_ request: Etcdserverpb_DefragmentRequest, _ call: ServerCall) {
-    context.member.defragment()
-    call.respond(
-      Etcdserverpb_DefragmentResponse.with { $0.header = context.header().message })
+    context.member.defragment { result in
+      call.execute {
+        switch result {
+        case .failure(let error): call.finish(CallStatus(error))
+        case .success(let freedBytes):
+          let response = Etcdserverpb_DefragmentResponse.with {
+            $0.header = context.header().message
+          }
+          let message: Bytes = (try? response.serializedBytes()) ?? []
+          call.finish(message + FreedBytesField.encoded(freedBytes))
+        }
+      }
+    }
   }
 
   private func hash(_ request: Etcdserverpb_HashRequest, _ call: ServerCall) {

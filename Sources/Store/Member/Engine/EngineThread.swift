@@ -28,7 +28,10 @@ final class EngineThread: @unchecked Sendable {
   private let propose: @Sendable (Revision) -> Void
   private let periodic: @Sendable (MonotonicTime) -> Void
   private var compactor: AutoCompactor
+  private var defragmentation: Defragmentation?
   private var problem: String?
+  /// The last error that `attempt` has reported.
+  private var lastError = StoreError.engineFailed(detail: "unknown error")
   private var refusedSince: MonotonicTime?
   private var compactionBegin: MonotonicTime?
 
@@ -51,9 +54,14 @@ final class EngineThread: @unchecked Sendable {
   /// Runs until `EngineWork.stop`, and then flushes all applied changes if the disk allows.
   func run() {
     while !shared.engineWork.isStopping {
+      beginDefragmentation()
       if runPendingWork() {
         shared.engineWork.sleep(milliseconds: Self.pollMilliseconds)
       } else {
+        if defragmentation?.hasWaitedForEngine(at: clock.now()) == true {
+          endDefragmentation(.store(lastError))
+        }
+
         // Ignore wake-ups until the retry interval has passed.
         let retry = clock.now() + Self.retryInterval
         while clock.now() < retry, !shared.engineWork.isStopping {
@@ -62,6 +70,9 @@ final class EngineThread: @unchecked Sendable {
         }
       }
     }
+    endDefragmentation(.stopped)
+    for completion in shared.engineWork.takeDefragmentations() { completion(.failure(.stopped)) }
+
     shared.engineWork.writeMark()
     attempt { () throws(StoreError) in _ = try shared.store.flush() }
     shared.engineWork.abandonCompactions()
@@ -94,15 +105,7 @@ final class EngineThread: @unchecked Sendable {
       }
     }
     guard compact() else { return false }
-    if shared.engineWork.takeReclaim() {
-      shared.compactions.noteReclaim(isRunning: true)
-      defer { shared.compactions.noteReclaim(isRunning: false) }
-      let begin = clock.now()
-      guard reclaim() else { return false }
-      shared.compactions.reclaims.observe(
-        nanoseconds: (clock.now() - begin).saturatingNanoseconds)
-    }
-    return true
+    return defragment()
   }
 
   /// Proposes an automatic compaction if one is due. Only the leader does, because a compaction applies to all members.
@@ -222,6 +225,51 @@ final class EngineThread: @unchecked Sendable {
       milliseconds: min(max(milliseconds, Self.minPause), Self.maxPause))
   }
 
+  /// Starts a defragmentation if one is requested. This precedes all writes to the engine, which may need the space of
+  /// the log's spare files.
+  private func beginDefragmentation() {
+    guard defragmentation == nil else { return }
+    let completions = shared.engineWork.takeDefragmentations()
+    if completions.isEmpty { return }
+
+    shared.compactions.noteReclaim(isRunning: true)
+    defragmentation = Defragmentation(for: completions, of: shared, at: clock.now())
+  }
+
+  /// Runs the defragmentation, if it is ready. Returns false if the engine has failed.
+  private func defragment() -> Bool {
+    guard let defragmentation, defragmentation.isReady else { return true }
+    if let error = defragmentation.lackOfSpace {
+      endDefragmentation(.store(error))
+      return true
+    }
+
+    // Wait until the engine accepts writes. The rest is tried only once, because each attempt may fill the disk.
+    guard flush() else {
+      shared.engineWork.requestFlush()
+      return false
+    }
+    // RocksDB skips a compaction without an error if it has stopped in the meantime, but a flush then fails.
+    guard reclaim(), flush() else {
+      endDefragmentation(.store(lastError))
+      return false
+    }
+
+    // A stop cuts both the compaction and the reclaim short.
+    endDefragmentation(shared.engineWork.isStopping ? .stopped : nil)
+    return true
+  }
+
+  private func endDefragmentation(_ error: ProposalError?) {
+    guard let ended = defragmentation.take() else { return }
+    shared.compactions.noteReclaim(isRunning: false)
+    if error == nil {
+      shared.compactions.reclaims.observe(
+        nanoseconds: (clock.now() - ended.begin).saturatingNanoseconds)
+    }
+    ended.end(error)
+  }
+
   /// Reclaims the disk space of compacted history, one revision range at a time, so that flushes and shutdown need not
   /// wait for all of it.
   private func reclaim() -> Bool {
@@ -259,7 +307,7 @@ final class EngineThread: @unchecked Sendable {
         case .corrupt(let detail): throw .corrupt(detail: detail)
         // RocksDB does not report why a compaction failed. If the error is permanent, the next write reports it.
         case .noSpace(let detail), .failed(let detail), .locked(let detail):
-          throw .engineFull(detail: detail)
+          throw .engineFull(detail: "\(detail); the disk may be full")
         }
       }
     }
@@ -280,6 +328,7 @@ final class EngineThread: @unchecked Sendable {
       }
       return true
     } catch {
+      lastError = error
       report(error)
       return false
     }

@@ -1,6 +1,7 @@
 internal import KeelsonEngine
 internal import KeelsonMVCC
 internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import KeelsonStorage
 internal import KeelsonWriteAheadLog
 internal import Synchronization
@@ -9,7 +10,8 @@ internal import Synchronization
 final class EngineWork: Sendable {
   private struct State {
     var wantsFlush = false
-    var wantsReclaim = false
+    /// The callers that wait for the next defragmentation.
+    var defragmentations: [Defragmentation.Completion] = []
     var isStopping = false
     var compactions: [(revision: Revision, completion: @Sendable (Bool) -> Void)] = []
     var preparation: SegmentPreallocation?
@@ -70,12 +72,20 @@ final class EngineWork: Sendable {
     wake.signal()
   }
 
-  func requestReclaim() {
-    state.withLock { $0.wantsReclaim = true }
+  func requestDefragmentation(_ completion: @escaping Defragmentation.Completion) {
+    let refusal = state.withLock { state -> ProposalError? in
+      guard !state.isStopping else { return .stopped }
+      guard state.defragmentations.count < MemberLimits.waitingDefragmentations else {
+        return .tooManyRequests
+      }
+      state.defragmentations.append(completion)
+      return nil
+    }
+    if let refusal { return completion(.failure(refusal)) }
     wake.signal()
   }
 
-  /// Wakes the engine thread, because a compaction may be pending.
+  /// Wakes the engine thread, because a compaction or a defragmentation may be pending.
   func noteCompaction() { wake.signal() }
 
   /// Schedules the preallocation of the next log segment, or a write of the log's synced position. Only the former
@@ -104,8 +114,11 @@ final class EngineWork: Sendable {
   }
 
   func takeFlush() -> Bool { state.withLock { take(&$0.wantsFlush) } }
-  func takeReclaim() -> Bool { state.withLock { take(&$0.wantsReclaim) } }
   var isStopping: Bool { state.withLock { $0.isStopping } }
+
+  func takeDefragmentations() -> [Defragmentation.Completion] {
+    state.withLock { exchange(&$0.defragmentations, with: []) }
+  }
 
   private func take(_ flag: inout Bool) -> Bool {
     defer { flag = false }
