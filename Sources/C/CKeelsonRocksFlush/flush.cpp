@@ -4,6 +4,7 @@
 #include <new>
 #include <rocksdb/db.h>
 #include <rocksdb/env.h>
+#include <rocksdb/write_batch.h>
 #include <sys/resource.h>
 #include <vector>
 
@@ -16,6 +17,17 @@ struct rocksdb_column_family_handle_t {
   rocksdb::ColumnFamilyHandle *rep;
 };
 
+// Returns the background error that has stopped the database, if any. Only a write reports it, so this makes an empty one.
+static rocksdb::Status background_error(rocksdb::DB *database) {
+  rocksdb::WriteOptions options;
+  options.disableWAL = true;
+  options.no_slowdown = true;
+  rocksdb::WriteBatch empty;
+  rocksdb::Status status = database->Write(options, &empty);
+  // A write stall is no error.
+  return status.IsIncomplete() ? rocksdb::Status::OK() : status;
+}
+
 void keelson_rocksdb_flush(rocksdb_t *database, rocksdb_column_family_handle_t *const *families, size_t count,
                            char **error) try {
   std::vector<rocksdb::ColumnFamilyHandle *> handles;
@@ -23,7 +35,11 @@ void keelson_rocksdb_flush(rocksdb_t *database, rocksdb_column_family_handle_t *
     handles.push_back(families[place]->rep);
   rocksdb::FlushOptions options;
   options.wait = true;
-  rocksdb::Status status = database->rep->Flush(options, handles);
+  // In RocksDB 7, an atomic flush of a stopped database does not give its memtables back. The recovery and the close
+  // would then wait for them forever (its pull request 11872).
+  rocksdb::Status status = background_error(database->rep);
+  if (status.ok())
+    status = database->rep->Flush(options, handles);
   if (!status.ok())
     *error = strdup(status.ToString().c_str());
 } catch (const std::bad_alloc &) {
