@@ -1,6 +1,7 @@
 import KeelsonClientHistory
 import KeelsonEnvironment
 import KeelsonPrimitives
+import KeelsonRaft
 import KeelsonReplicaCore
 import KeelsonSimulation
 import KeelsonWriteAheadLog
@@ -47,6 +48,20 @@ extension SimulatedCluster {
     for member in struck {
       queue.plan(.powerLoss(member.id, incarnation: member.incarnation), at: powerLoss)
     }
+  }
+
+  /// Checks that the entry that a leader has just committed is on the disks of a majority. Members that
+  /// are down or damaged may have had it, and count.
+  func checkCommitIsDurable(at leader: Replica, of cluster: ClusterState) {
+    let voters = cluster.raftConfiguration.voters
+    let lacking = voters.map(member).filter { voter in
+      guard let replica = voter.replica, voter.health == .sound else { return false }
+      return replica.stableIndex < leader.commitIndex
+    }
+    if 2 * lacking.count < voters.count { return }
+    fail(
+      .durability, "\(leader.commitIndex) is committed, and \(lacking.map(\.id)) have not synced it"
+    )
   }
 
   /// Checks that a restarted member still knows of each membership change that it had applied.

@@ -352,8 +352,9 @@ final class SimulatedCluster {
     let calls = member.disk.calls
     let wasLeader = replica.role == .leader
     let applied = replica.appliedIndex
+    let commit = replica.commitIndex
     let knewChange = replica.hasUnappliedMembership
-    let voters = knewChange ? replica.cluster.raftConfiguration.voters : nil
+    let cluster = replica.cluster
     let hadWaitingEntries = replica.hasWaitingEntries
     // The wall clock differs by days between members and restarts.
     replica.wallTime = WallTime(nanoseconds: Int64(clamping: member.time(now).nanoseconds))
@@ -361,8 +362,10 @@ final class SimulatedCluster {
     count(\.steps)
     inspect(at: replica, member.id)
     if !wasLeader, replica.role == .leader, !isHealing { elected(member) }
+    let hasCommitted = wasLeader && replica.role == .leader && replica.commitIndex > commit
+    if hasCommitted, !knewChange { checkCommitIsDurable(at: replica, of: cluster) }
     if !hadWaitingEntries, replica.hasWaitingEntries { mark(.slowEngine) }
-    if let voters, voters != replica.cluster.raftConfiguration.voters {
+    if knewChange, cluster.raftConfiguration.voters != replica.cluster.raftConfiguration.voters {
       member.appliedChange = (member.instance, after: applied)
     }
     if !knewChange, replica.hasUnappliedMembership { muteLeader(of: replica) }
