@@ -1,3 +1,4 @@
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 /// Runs a member's `Availability`, and tells the observers when clients must leave.
@@ -65,6 +66,7 @@ final class ReplicaWatchdog: Sendable {
     while !shared.isStopping.load(ordering: .relaxed) {
       let isInstalling = shared.isInstallingSnapshot.load(ordering: .relaxed)
       step(.check(isInstallingSnapshot: isInstalling), shared)
+      if isHung { shared.queue.refuseQueued(.noLeader) }
       // A member without peers only waits for the first one, and need not wake up as often.
       let needsChecks = state.withLock { $0.availability.needsChecks }
       let milliseconds = needsChecks ? Availability.checkMilliseconds : 1_000

@@ -172,6 +172,15 @@ final class SubmissionQueue: Sendable {
     return isQueued
   }
 
+  /// Fails the requests that the replica has not taken yet, and that have therefore had no effect.
+  func refuseQueued(_ error: ProposalError) {
+    let (submissions, reads) = state.withLock { state in
+      (exchange(&state.submissions, with: []), exchange(&state.reads, with: []))
+    }
+    for submission in submissions { submission.refuse(error) }
+    for completion in reads { completion(.failure(error)) }
+  }
+
   /// Rejects all later requests, and notifies the replica thread to exit.
   func close() {
     state.withLock { $0.isClosed = true }
