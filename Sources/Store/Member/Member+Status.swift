@@ -91,10 +91,8 @@ extension Member {
     shared.leader.load(ordering: .relaxed) != 0 || shared.serves.load(ordering: .acquiring)
   }
 
-  /// Whether the replica hangs, so that the member has no leader, or its disk keeps it from following the others.
-  package var isHung: Bool {
-    shared.watchdog.isHung || logSyncs.stallsReplica.load(ordering: .relaxed)
-  }
+  /// Whether the replica hangs. The member then has no leader.
+  package var isHung: Bool { shared.watchdog.isHung }
 
   /// Whether the log's syncs have been slow for a while. A sync that has not returned counts too.
   package var hasSlowDisk: Bool { logSyncs.isSlow(at: clock.now()) }

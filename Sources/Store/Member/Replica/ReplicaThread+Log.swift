@@ -3,7 +3,6 @@ internal import KeelsonPrimitives
 internal import KeelsonRaft
 internal import KeelsonReplicaCore
 internal import KeelsonWriteAheadLog
-internal import Synchronization
 
 /// The request slots of a leader's proposals that are not yet durable in its log, for `WriteTimings`.
 struct UnloggedProposals {
@@ -48,16 +47,6 @@ extension ReplicaThread {
     }
     unlogged.slots.removeFirst(count)
     unlogged.countInWrite = 0
-  }
-
-  /// Tells other threads whether the disk keeps this member from serving, and logs each change.
-  func publishDiskStall() {
-    let isStalled = replica.isStalledByDisk
-    if logSyncs.stallsReplica.exchange(isStalled, ordering: .relaxed) == isStalled { return }
-    shared.configuration.log(
-      isStalled
-        ? MemberNotice(.error, "this member cannot follow the others, because its disk is too slow")
-        : MemberNotice(.information, "this member's disk has caught up"))
   }
 
   func reportSlowDisk(successor: MemberID) {

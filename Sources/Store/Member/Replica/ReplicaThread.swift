@@ -162,10 +162,7 @@ final class ReplicaThread: @unchecked Sendable {
       spareRemovals += contents.spareRemovals
       replica.step(.removeSpareLogFiles(now), into: &effects)
     }
-    if let due = nextTick, due <= now {
-      tick(now)
-      publishDiskStall()
-    }
+    if let due = nextTick, due <= now { tick(now) }
     // Admit reads before the messages: a message that completes one ReadIndex round starts the next, which then
     // includes them.
     if !contents.messages.isEmpty {

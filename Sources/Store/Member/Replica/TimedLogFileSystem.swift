@@ -7,8 +7,6 @@ internal import Synchronization
 final class SyncDurations: Sendable {
   let histogram = Histogram(firstBoundMicroseconds: 1_000)
   let nanoseconds = Atomic<Int64>(0)
-  /// Whether the replica cannot follow the other members, because too much waits for the disk.
-  let stallsReplica = Atomic<Bool>(false)
   /// The start of the sync in progress, or 0.
   private let begin = Atomic<UInt64>(0)
   private let end = Atomic<UInt64>(0)

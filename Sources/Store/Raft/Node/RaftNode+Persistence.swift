@@ -23,12 +23,13 @@ extension RaftNode {
     role == .leader && diskLag.isFarBehind(electionTicks: settings.electionTicks)
   }
 
-  /// Whether the disk keeps this member from following the others, or soon will: it is silent after a
-  /// change of the voters, or the leader's flow control is about to stop. Cost: O(pending writes).
+  /// Whether the disk keeps this member from following the others: it is silent after a change of the
+  /// voters, or the leader's flow control is about to stop. With a healthy disk, that lasts only moments.
   public var isStalledByDisk: Bool {
-    guard pendingPersists.waitTicks >= settings.electionTicks else { return false }
-    return votersPersist != nil
-      || pendingPersists.bytes(through: commitIndex) >= settings.inFlightBytes / 2
+    if votersPersist != nil { return true }
+    let limit = settings.inFlightBytes / 2
+    // Only committed entries count, or all members would be stalled when all disks are slow.
+    return pendingPersists.bytes >= limit && pendingPersists.bytes(through: commitIndex) >= limit
   }
 
   // MARK: The end of a step

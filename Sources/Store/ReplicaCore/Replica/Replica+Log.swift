@@ -21,7 +21,7 @@ extension Replica {
   /// The last entry that is durable in this member's log. Later ones may be applied already.
   public var stableIndex: LogIndex { node.stableIndex }
 
-  /// Whether the disk keeps this member from following the cluster. Cost: O(unsynced batches).
+  /// Whether the disk keeps this member from following the cluster.
   public var isStalledByDisk: Bool { node.isStalledByDisk }
 
   /// Whether the files of a `removeSpareLogFiles` event still exist.
