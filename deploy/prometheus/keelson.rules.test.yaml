@@ -129,6 +129,7 @@ tests:
       - {series: 'keelson_problem{job="keelson", instance="two_histories", problem="two_histories"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="peer_unreachable", problem="peer_unreachable"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="learner_behind", problem="learner_behind"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="disk_slow", problem="disk_slow"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="disk_nearly_full", problem="disk_nearly_full"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="reads_fail", problem="reads_fail"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="data_corruption", problem="data_corruption"}', values: '1x30'}
@@ -169,6 +170,7 @@ tests:
           - {labels: '{alertname="KeelsonTwoHistories", instance="two_histories"}', value: 1}
           - {labels: '{alertname="KeelsonMemberUnreachable", instance="peer_unreachable"}', value: 1}
           - {labels: '{alertname="KeelsonLearnerBehind", instance="learner_behind"}', value: 1}
+          - {labels: '{alertname="KeelsonDiskSlowOrHung", instance="disk_slow"}', value: 1}
           - {labels: '{alertname="KeelsonDiskNearlyFull", instance="disk_nearly_full"}', value: 1}
           - {labels: '{alertname="KeelsonReadsFail", instance="reads_fail"}', value: 1}
           - {labels: '{alertname="KeelsonDataCorruption", instance="data_corruption"}', value: 1}

@@ -48,6 +48,14 @@ groups:
         annotations:
           summary: A learner does not catch up with the leader at {{ $labels.instance }}.
           description: It does not count towards the quorum. The leader's log names it, and its own log says why.
+      - alert: KeelsonDiskSlowOrHung
+        expr: keelson_problem{job=~".*keelson.*", problem="disk_slow"} == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: Every sync of the disk of Keelson at {{ $labels.instance }} is slow, or the disk hangs.
+          description: A cluster serves with the disks of a majority, so one more failure may stop writes. Check this disk.
       - alert: KeelsonDiskNearlyFull
         expr: keelson_problem{job=~".*keelson.*", problem="disk_nearly_full"} == 1
         for: 10m
@@ -74,7 +82,7 @@ groups:
         annotations:
           summary: >-
             1 % of the WAL fsyncs at {{ $labels.instance }} take {{ $value | humanizeDuration }} or more.
-          description: No write is acknowledged before the log is synced. Give the member a faster disk, or one of its own.
+          description: Each write waits for the syncs of a majority. Give the member a faster disk, or one of its own.
       - alert: KeelsonQuotaNearlyUsed
         expr: >-
           keelson_quota_used_bytes{job=~".*keelson.*"}
