@@ -132,7 +132,8 @@ final class GatewayCall: @unchecked Sendable {
   }
 
   private func ended(_ status: CallStatus) {
-    end = status
+    // The text of `sentAway` is only for etcd's Go client, and does not name the cause.
+    end = status == .sentAway ? .noLeader : status
     encodeResponses()
   }
 
