@@ -3,7 +3,7 @@ internal import KeelsonEnvironment
 internal import KeelsonMVCC
 
 /// Writes the tombstones of large range deletions in batches, and triggers the notification of watches. It also admits
-/// or times out the writes that backpressure has delayed.
+/// or times out the writes that backpressure has delayed, and starts the progress notifications of watches.
 ///
 /// All watches wait for the tombstones, and clients wait for their writes. So this does not run on the engine thread,
 /// which may flush or compact files for seconds.
@@ -14,6 +14,8 @@ struct DeletionThread {
 
   /// The interval between checks of the delayed writes.
   private static let pollMilliseconds: Int64 = 100
+  /// The interval between checks of whether progress notifications are due.
+  private static let idleMilliseconds: Int64 = 500
 
   private let shared: SharedMemberState
   private let clock: any Clock
@@ -43,8 +45,9 @@ struct DeletionThread {
       if hasMore {
         usleep(Self.rest)
       } else {
+        shared.watches.tick(now: clock.now().nanoseconds)
         shared.engineWork.awaitDeletion(
-          milliseconds: hasDelayedWrites ? Self.pollMilliseconds : nil)
+          milliseconds: hasDelayedWrites ? Self.pollMilliseconds : Self.idleMilliseconds)
       }
     }
   }

@@ -73,7 +73,7 @@ final class EngineThread: @unchecked Sendable {
     endDefragmentation(.stopped)
     for completion in shared.engineWork.takeDefragmentations() { completion(.failure(.stopped)) }
 
-    shared.engineWork.writeMark()
+    shared.engineWork.writeSmallFiles()
     attempt { () throws(StoreError) in _ = try shared.store.flush() }
     shared.engineWork.abandonCompactions()
   }
@@ -82,9 +82,8 @@ final class EngineThread: @unchecked Sendable {
   private func runPendingWork() -> Bool {
     let now = clock.now()
     shared.engineWork.runPreparation()
-    shared.engineWork.writeMark()
+    shared.engineWork.writeSmallFiles()
     shared.engineWork.removeRetired()
-    shared.watches.tick(now: now.nanoseconds)
     periodic(now)
     shared.trimming.look(shared.store.heldBytes)
     shared.store.releaseValues()

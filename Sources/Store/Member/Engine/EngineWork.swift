@@ -16,6 +16,7 @@ final class EngineWork: Sendable {
     var compactions: [(revision: Revision, completion: @Sendable (Bool) -> Void)] = []
     var preparation: SegmentPreallocation?
     var mark: SyncMarkWrite?
+    var memberListWrite: (@Sendable () -> Void)?
     /// Replaced engines that may still have readers.
     var retired: [Retired] = []
   }
@@ -159,12 +160,22 @@ final class EngineWork: Sendable {
   }
 
   func runPreparation() { state.withLock { $0.preparation.take() }?.run() }
-  func writeMark() { state.withLock { $0.mark.take() }?.run() }
+
+  /// Schedules a write of the member list's copy, in place of any earlier one that has not begun.
+  func saveMemberList(_ write: @escaping @Sendable () -> Void) {
+    state.withLock { $0.memberListWrite = write }
+    wake.signal()
+  }
+
+  /// Writes the small files whose syncs the replica must not wait for.
+  func writeSmallFiles() {
+    state.withLock { $0.mark.take() }?.run()
+    state.withLock { $0.memberListWrite.take() }?()
+  }
 
   /// Sleeps until a range deletion may need tombstones, or the first write is delayed.
-  /// - Parameter milliseconds: the timeout, or nil for none.
-  func awaitDeletion(milliseconds: Int64?) {
-    deletionWake.wait(timeoutNanoseconds: milliseconds.map { $0 * 1_000_000 })
+  func awaitDeletion(milliseconds: Int64) {
+    deletionWake.wait(timeoutNanoseconds: milliseconds * 1_000_000)
   }
 
   func sleep(milliseconds: Int64) {

@@ -186,11 +186,13 @@ extension ReplicaThread {
 
   /// Saves a copy of the membership outside the engine. Without it, a corrupt engine cannot be repaired automatically.
   private func note(_ cluster: ClusterState) {
-    do throws(StorageError) { try directory.saveCluster(cluster) } catch {
-      shared.configuration.log(
-        MemberNotice(
-          .warning, "the backup copy of the member list could not be saved",
-          [.init("error", "\(MemberError(error))")]))
+    shared.engineWork.saveMemberList { [directory, log = shared.configuration.log] in
+      do throws(StorageError) { try directory.saveCluster(cluster) } catch {
+        log(
+          MemberNotice(
+            .warning, "the backup copy of the member list could not be saved",
+            [.init("error", "\(MemberError(error))")]))
+      }
     }
   }
 
