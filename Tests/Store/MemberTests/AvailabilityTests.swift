@@ -35,7 +35,7 @@ struct AvailabilityTests {
 
   @Test(
     "after two election timeouts without a leader, and every five seconds until there is one",
-    arguments: [Availability.Cause.leaderless, .stalled])
+    arguments: [Availability.Cause.leaderless, .lagging])
   func leaderless(_ cause: Availability.Cause) {
     var member = Member()
     for _ in 0..<2 {

@@ -107,6 +107,10 @@ final class RandomCluster {
     run(until: now + .milliseconds(faultMilliseconds))
     heal()
     run(until: now + .milliseconds(healMilliseconds / 2))
+    // A leader takes no proposals while too many entries wait for its disk.
+    for _ in 0..<100 where !members.contains(where: { $0.node?.acceptsProposals == true }) {
+      run(until: now + .milliseconds(2))
+    }
     let marker = proposeMarker()
     run(until: now + .milliseconds(healMilliseconds / 2))
     // With one entry per message and one message in flight, on slow disks, catching up takes a while.

@@ -135,37 +135,57 @@ struct SlowDiskTests {
     }
   }
 
-  @Test("elect a leader when all disks are slow")
-  func slowElection() throws {
+  @Test("elect a leader with the votes of slow disks", arguments: [8, 25, 40], 1...2)
+  func slowElection(syncTicks: Int, slowFollowers: Int) throws {
     let scene = try Scene()
-    for machine in scene.followers { machine.syncTicks = 8 }
+    for machine in scene.followers.prefix(slowFollowers) { machine.syncTicks = syncTicks }
     scene.group.crash(scene.leader)
-    try scene.group.settle()
-    #expect(scene.group.leader !== scene.leader)
+    scene.group.tick(6 * syncTicks + 40)
+    #expect(scene.group.leader?.replica?.isServing == true)
   }
 
-  @Test("time out a write that only one disk stores, and acknowledge nothing")
-  func majorityHangs() throws {
+  @Test("lose their leader if a majority's disks hang, and acknowledge nothing", arguments: 0...1)
+  func majorityHangs(healthy: Int) throws {
     let scene = try Scene()
-    for machine in scene.followers { machine.syncTicks = .max }
+    let machines = [scene.leader] + scene.followers
+    for (position, machine) in machines.enumerated() where position != healthy {
+      machine.syncTicks = .max
+    }
     let put = Command.store(.put(PutOperation(key: [1], value: [2])))
     let id = scene.group.propose(put, at: scene.leader)
-    scene.group.tick(69)
-    #expect(scene.leader.responses[id] == nil)
-    #expect(scene.reads(at: scene.followers[0]))
-
-    scene.group.tick(2)
-    guard case .failure(.timeout) = scene.leader.responses.removeValue(forKey: id) else {
+    scene.group.tick(120)
+    #expect(machines.allSatisfy { $0.replica?.leader == MemberID.none })
+    guard case .failure(.timeout) = scene.leader.responses[id] else {
       Issue.record("the write has not timed out")
       return
     }
-    for machine in scene.followers { machine.syncTicks = 0 }
-    scene.group.tick(2)
-    #expect(scene.leader.responses[id] == nil, "a request gets only one response")
+
+    for machine in machines { machine.syncTicks = 0 }
+    try scene.group.settle()
     #expect(try scene.put())
   }
 
-  @Test("take no more entries at the limit, report the stall, and catch up afterwards")
+  @Test("report a follower that cannot keep up, without flapping, until it has caught up")
+  func lag() throws {
+    let scene = try Scene { $0.raft.inFlightBytes = 4_000 }
+    let slow = scene.followers[0]
+    let replica = try #require(slow.replica)
+    slow.syncTicks = 8
+    // With large entries, each heartbeat lets only one more pass.
+    var reports: [Bool] = []
+    for _ in 0..<40 {
+      for _ in 0..<2 { try scene.put(bytes: 600_000) }
+      scene.group.tick()
+      if reports.last != replica.isLagging { reports.append(replica.isLagging) }
+    }
+    #expect(reports == [false, true])
+
+    slow.syncTicks = 0
+    scene.group.tick(5)
+    #expect(!replica.isLagging)
+  }
+
+  @Test("take no more entries at the limit, and catch up afterwards")
   func bound() throws {
     let scene = try Scene {
       $0.raft.unsyncedBytes = 50_000
@@ -175,20 +195,21 @@ struct SlowDiskTests {
     let replica = try #require(slow.replica)
     slow.syncTicks = .max
     try scene.load(ticks: 15)
-    #expect(!replica.isStalledByDisk)
+    #expect(!replica.isLagging)
 
     for _ in 0..<40 {
       #expect(try scene.put(bytes: 10_000))
       scene.group.tick()
     }
-    #expect(replica.isStalledByDisk)
+    #expect(replica.isLagging)
+    #expect(replica.lastDurableEntry.index == replica.log.durableIndex)
     let waiting = replica.node.unstableEntries.reduce(0) { $0 + $1.payload.count }
     #expect(waiting < 50_000 + RaftLimits.raftAppendBytes)
     #expect(try replica.lastIndex < #require(scene.leader.replica).lastIndex)
 
     slow.syncTicks = 0
     scene.group.tick(5)
-    #expect(!replica.isStalledByDisk)
+    #expect(!replica.isLagging)
     #expect(replica.stableIndex == scene.leader.replica?.lastIndex)
   }
 
@@ -200,10 +221,10 @@ struct SlowDiskTests {
     let learner = ClusterMember(
       id: MemberID(9), name: "", peerURLs: ["m9"], clientURLs: [], isLearner: true)
     let id = scene.group.propose(.membership(.add(learner)), at: scene.leader)
-    scene.group.tick(12)
+    scene.group.tick(13)
     #expect(scene.succeeded(id, at: scene.leader))
     #expect(slow.replica?.cluster.members.count == 3)
-    #expect(slow.replica?.isStalledByDisk == true)
+    #expect(slow.replica?.isLagging == true)
 
     slow.syncTicks = 0
     scene.group.tick()

@@ -46,6 +46,9 @@ struct HangingDiskTests {
     }
     #expect(error?.code == .unavailable)
     for node in cluster.nodes {
+      try await waitUntil("\(node.name) to fail its probe", seconds: 120) {
+        try await !node.isReady("/readyz")
+      }
       let read = Etcdserverpb_RangeRequest.with {
         $0.key = request.key
         $0.serializable = true

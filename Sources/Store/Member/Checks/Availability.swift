@@ -6,7 +6,7 @@ struct Availability {
   enum Cause: String {
     /// The member is cut off, or the cluster has lost its quorum. A member cannot tell which.
     case leaderless = "it has no leader"
-    case stalled = "its disk keeps it from following the leader"
+    case lagging = "it is far behind the leader"
     /// The replica has stopped ticking.
     case hung = "its replica hangs"
     case removed = "it was removed"

@@ -26,8 +26,8 @@ extension ReplicaThread {
     disconnectedVoters.count * 2 < replica.cluster.members.count { !$0.isLearner }
   }
 
-  /// A log field with the last log entry, from which an operator can tell which survivor has the most complete log.
-  var lastEntryDetail: MemberNotice.Detail { .init("last-entry", "\(replica.logTerms.last)") }
+  /// A log field with the last durable entry, from which an operator can tell which survivor has the most complete log.
+  var lastEntryDetail: MemberNotice.Detail { .init("last-entry", "\(replica.lastDurableEntry)") }
 
   private func notice(of change: LeaderWatch.Change) -> MemberNotice {
     let away = disconnectedVoters.map { "\($0.name)=\($0.peerURLs.joined(separator: ","))" }

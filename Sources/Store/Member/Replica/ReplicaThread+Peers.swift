@@ -50,8 +50,8 @@ extension ReplicaThread {
   /// What keeps this member from serving at present, if anything.
   private var trouble: Availability.Cause? {
     if isRemoved { return .removed }
-    if replica.isStalledByDisk { return .stalled }
-    return replica.leader == .none ? .leaderless : nil
+    if replica.leader == .none { return .leaderless }
+    return replica.isLagging ? .lagging : nil
   }
 
   /// Tells the watchdog that the replica runs, and whether it can serve.

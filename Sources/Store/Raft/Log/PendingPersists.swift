@@ -66,11 +66,6 @@ struct PendingPersists: Sendable {
   mutating func tick() {
     if !isEmpty { waitTicks += 1 }
   }
-
-  /// Returns the memory that the entries up to `index` use. Cost: O(effects).
-  func bytes(through index: LogIndex) -> Int {
-    pending.reduce(0) { $1.through <= index ? $0 + $1.bytes : $0 }
-  }
 }
 
 extension [Message] {

@@ -8,7 +8,8 @@ extension RaftNode {
   mutating func tick(into effects: inout [Effect]) {
     // A leader without peers needs no heartbeats or quorum checks.
     if role == .leader, isAlone, configuration.learners.isEmpty { return }
-    pendingPersists.tick()
+    tickDisk()
+    commitLag.tick(applied: lastApplied)
     // The time that its own vote waits for the disk does not count, or slow disks would never finish an election.
     if isVoteDurable || leader != .none {
       electionElapsed += 1
@@ -40,7 +41,8 @@ extension RaftNode {
       // Abort a leadership transfer that has not finished within an election timeout.
       transferee = .none
       let isQuorumActive = configuration.hasQuorum { member in
-        member == id || progress.contains { $0.member == member && $0.isActive }
+        if member == id { return !isBlockingCommits }
+        return progress.contains { $0.member == member && $0.isActive }
       }
       guard isQuorumActive else {
         return becomeFollower(term: currentTerm, leader: .none, &effects)
@@ -80,8 +82,8 @@ extension RaftNode {
     if isAlone { return becomeCandidate(isTransfer: false) }
     role = .preCandidate
     leader = .none
-    votes = VoteCount()
-    votes.add(id, isGranted: true)
+    preVotes = VoteCount()
+    preVotes.add(id, isGranted: true)
     resetElectionTimeout()
     requestVotes(isPreVote: true, isTransfer: false, term: currentTerm.next)
   }
@@ -148,7 +150,7 @@ extension RaftNode {
         return stopAfterStateLoss(.lostEntry(acknowledged, last: log.last), &effects)
       }
       log.commit(through: min(commit, lastIndex))
-      send(.heartbeatResponse(round: round), to: message.from)
+      if !isBlockingCommits { send(.heartbeatResponse(round: round), to: message.from) }
     case .snapshot(let metadata):
       guard follow(message.from, &effects) else { return }
       take(metadata, from: message.from, into: &effects)
@@ -229,6 +231,8 @@ extension RaftNode {
     let isGranted = isFree && request.last.isUpToDate(with: log.last)
     let response = response(to: request, isGranted: isGranted)
     if request.isPreVote {
+      // The vote that waits for the disk may still decide the current election, which a new one would void.
+      if isGranted, !isVoteDurable { return }
       send(response, to: candidate, term: isGranted ? term : currentTerm)
       return
     }
@@ -242,15 +246,21 @@ extension RaftNode {
   private mutating func count(
     _ response: VoteResponse, from member: MemberID, term: Term, into effects: inout [Effect]
   ) {
-    let isAwaited =
-      response.isPreVote
-      ? role == .preCandidate && (!response.isGranted || term == currentTerm.next)
-      : role == .candidate && term == currentTerm
-    guard isAwaited else { return }
-    votes.add(member, isGranted: response.isGranted)
-    switch votes.outcome(configuration) {
-    case .open: break
-    case .won where role == .preCandidate: becomeCandidate(isTransfer: false)
+    let outcome: VoteCount.Outcome?
+    if response.isPreVote {
+      guard role == .preCandidate, !response.isGranted || term == currentTerm.next else { return }
+      preVotes.add(member, isGranted: response.isGranted)
+      outcome = preVotes.outcome(configuration)
+    } else {
+      // A vote from a slow disk still counts while this member asks whether to start the next term.
+      guard term == currentTerm else { return }
+      votes?.add(member, isGranted: response.isGranted)
+      outcome = votes?.outcome(configuration)
+    }
+
+    switch outcome {
+    case .open, nil: break
+    case .won where response.isPreVote: becomeCandidate(isTransfer: false)
     case .won: becomeLeader(into: &effects)
     case .lost: becomeFollower(term: currentTerm, leader: .none, &effects)
     }
@@ -280,6 +290,7 @@ extension RaftNode {
     }
     let hasChanged = self.leader != leader
     role = .follower
+    votes = nil
     self.leader = leader
     progress = []
     transferee = .none
@@ -291,6 +302,7 @@ extension RaftNode {
 
   private mutating func becomeLeader(into effects: inout [Effect]) {
     role = .leader
+    votes = nil
     leader = id
     lastLedTerm = currentTerm
     electionElapsed = 0

@@ -5,6 +5,7 @@ extension RaftNode {
 
   mutating func append(_ request: AppendRequest, from leader: MemberID) {
     if installing != nil { return }
+    commitLag.note(committed: request.commit)
     var request = request
     // Committed entries are identical on all members, so continue after the commit index.
     if request.previous.index < commitIndex {

@@ -7,6 +7,8 @@ internal import KeelsonPrimitives
 extension RaftNode {
   /// The memory that an entry uses besides its payload.
   private static let entryOverheadBytes = 128
+  /// For how many election timeouts a disk may block commits. By then, clients' writes are about to time out.
+  private static let blockedTimeouts = 5
 
   // MARK: Queries
 
@@ -23,13 +25,17 @@ extension RaftNode {
     role == .leader && diskLag.isFarBehind(electionTicks: settings.electionTicks)
   }
 
-  /// Whether the disk keeps this member from following the others: it is silent after a change of the
-  /// voters, or the leader's flow control is about to stop. With a healthy disk, that lasts only moments.
-  public var isStalledByDisk: Bool {
-    if votersPersist != nil { return true }
-    let limit = settings.inFlightBytes / 2
-    // Only committed entries count, or all members would be stalled when all disks are slow.
-    return pendingPersists.bytes >= limit && pendingPersists.bytes(through: commitIndex) >= limit
+  /// Whether the disk hangs, and the cluster has committed nothing without it for as long.
+  ///
+  /// Such a member does not confirm the leader. Otherwise a cluster that cannot write would look healthy.
+  var isBlockingCommits: Bool { blockedTicks >= Self.blockedTimeouts * settings.electionTicks }
+
+  /// Counts a tick for the writes that wait.
+  mutating func tickDisk() {
+    pendingPersists.tick()
+    let isStuck = commitIndex == commitAtLastTick && commitIndex < lastIndex
+    blockedTicks = isStuck ? min(blockedTicks + 1, pendingPersists.waitTicks) : 0
+    commitAtLastTick = commitIndex
   }
 
   // MARK: The end of a step

@@ -93,6 +93,7 @@ extension RaftNode {
 
   mutating func take(_ context: ReadContext, index: LogIndex, into effects: inout [Effect]) {
     guard role == .follower, forwarded.isInProgress, context == forwarded.context else { return }
+    commitLag.note(committed: index)
     effects.append(.serveReads(forwarded.confirm(), at: index))
     if !forwarded.waiting.isEmpty { requestReadIndex() }
   }

@@ -77,7 +77,9 @@ public struct RaftNode: Sendable {
   var random: SplitMix64
   var electionElapsed = 0
   var electionTimeout = 0
-  var votes = VoteCount()
+  var preVotes = VoteCount()
+  /// The votes of this member's candidacy in the current term, until it follows a leader or has lost.
+  var votes: VoteCount?
   /// Whether the member skipped the last election because it had unapplied committed entries.
   var skipsElection = false
   /// The last term in which this member is known to have been the leader.
@@ -99,6 +101,7 @@ public struct RaftNode: Sendable {
   var forwarded: ForwardedReads
   /// The last start of replication that this member has answered without waiting for its disk.
   var answeredProbe: (term: Term, attempt: UInt32)?
+  var commitLag = CommitLag()
   /// The snapshot that is being installed.
   var installing: SnapshotMetadata?
   /// The lowest index of a snapshot from which this member may recover, once it has been demoted.
@@ -126,6 +129,9 @@ public struct RaftNode: Sendable {
   var isConfirmationPersisted: Bool
   /// The last entry covered by a `persist` effect.
   var persistedThrough: LogIndex
+  /// The number of ticks in which neither a write has completed nor an outstanding entry was committed.
+  var blockedTicks = 0
+  var commitAtLastTick = LogIndex.zero
 
   #if DEBUG || PLANTED_BUGS
     /// A deliberate bug that tests must detect.
@@ -238,6 +244,10 @@ public struct RaftNode: Sendable {
   public var followers: [(member: MemberID, matchIndex: LogIndex, isActive: Bool)] {
     progress.map { ($0.member, $0.matchIndex, $0.isActive) }
   }
+
+  /// Whether this member applies entries an election timeout or more after they were committed, as it does when its
+  /// disk or its engine cannot keep up.
+  public var isLagging: Bool { commitLag.ticks >= settings.electionTicks }
 
   /// Whether this member is the only voter.
   public var isAlone: Bool {

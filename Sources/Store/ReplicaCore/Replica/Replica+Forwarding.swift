@@ -82,21 +82,6 @@ extension Replica {
     }
   }
 
-  /// Fails this leader's writes that no quorum has stored in time. Members whose disks hang still
-  /// confirm the leader, so it does not step down.
-  func expirePending(into effects: inout [ReplicaEffect]) {
-    guard let timeout = configuration.forwardTimeout else { return }
-    for position in pendingHead..<pending.count {
-      guard pending[position].proposedAt + timeout <= now else { return }
-      switch pending[position].origin {
-      case .client(let id), .renewal(let id, _):
-        effects.append(.respond(id, .failure(.timeout)))
-        pending[position].origin = .own
-      case .own: break
-      }
-    }
-  }
-
   func expireUndecided(into effects: inout [ReplicaEffect]) {
     for write in undecided.remove(where: { $0.deadline <= now }) {
       effects.append(.respond(write.id, .failure(.timeout)))

@@ -1,7 +1,7 @@
 internal import KeelsonEnvironment
 internal import KeelsonMVCC
 public import KeelsonPrimitives
-internal import KeelsonRaft
+public import KeelsonRaft
 public import KeelsonWriteAheadLog
 
 /// Writing the log (ADR 40). A replica queues what Raft must persist, and goes on. Its owner takes one
@@ -21,8 +21,10 @@ extension Replica {
   /// The last entry that is durable in this member's log. Later ones may be applied already.
   public var stableIndex: LogIndex { node.stableIndex }
 
-  /// Whether the disk keeps this member from following the cluster.
-  public var isStalledByDisk: Bool { node.isStalledByDisk }
+  /// The entry at `stableIndex`, with which the log would end after a crash.
+  public var lastDurableEntry: EntryID {
+    EntryID(index: stableIndex, term: node.terms.term(at: stableIndex) ?? .zero)
+  }
 
   /// Whether the files of a `removeSpareLogFiles` event still exist.
   public var isRemovingSpareLogFiles: Bool { !hasFailed && log.isRemovingSpares }

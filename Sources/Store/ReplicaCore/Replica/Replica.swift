@@ -247,6 +247,8 @@ public final class Replica {
   /// The initial members that a bootstrapping member is still waiting for. Empty if it waits for a leader instead, and
   /// nil if it is not waiting.
   public var awaited: [MemberID]? { node.awaited }
+  /// Whether this member applies entries so late that its clients are better served by others.
+  public var isLagging: Bool { node.isLagging }
   public var role: RaftNode.Role { node.role }
   public var logTerms: TermRuns { node.terms }
   /// Returns the log entries from `first` on, for checks in tests.
@@ -341,7 +343,6 @@ public final class Replica {
       if successionTicks == 1 { effects.append(.statusChanged) }
       successionTicks = max(0, successionTicks - 1)
       stepRaft(.tick, into: &effects)
-      expirePending(into: &effects)
       expireUndecided(into: &effects)
       expireReads(into: &effects)
       if !hasFailed { transferLeadershipIfBehind(into: &effects) }
