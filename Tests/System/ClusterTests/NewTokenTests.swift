@@ -41,7 +41,8 @@ struct NewTokenTests {
     let cluster = try TestCluster(3, flags: ["--bcrypt-cost=4", "--auth-token=\(tokens)"])
 
     // The last member lags behind while the relay of its peer traffic is paused.
-    let (lagging, port) = (cluster.nodes[2], LoopbackPorts.next())
+    let lagging = cluster.nodes[2]
+    let port = LoopbackPorts.next()
     let script = Programs.packageRoot + "/Tests/System/Python/mocks/slow_link.py"
     let relay = try ChildProcess(
       "/usr/bin/python3", [script, lagging.host, "\(lagging.peerPort)", "\(port)", "0"],

@@ -3,8 +3,8 @@ internal import Synchronization
 
 /// Lets two threads take turns at running the replica, so that a slow sync blocks only one of them.
 ///
-/// The active thread runs each write of the log itself. With a healthy disk that costs no wake-up, and
-/// the requests that arrive meanwhile form the next batch. If a write takes longer than `patience`, the
+/// The active thread runs each write of the log itself. With a healthy disk no request waits for a wake-up, and
+/// those that arrive meanwhile form the next batch. If a write takes longer than `patience`, the
 /// standby thread becomes the active one. The other is the standby once its write has returned.
 final class SyncRelay: Sendable {
   /// A write keeps the replica waiting for at least this time, and at most twice this time.
