@@ -70,6 +70,10 @@ final class Machine {
   func step(_ event: ReplicaEvent) -> [ReplicaEffect] {
     var effects: [ReplicaEffect] = []
     replica?.step(event, into: &effects)
+    while let write = replica?.beginLogWrite(into: &effects) {
+      write.run()
+      replica?.step(.logWritten(MonotonicTime(nanoseconds: 0)), into: &effects)
+    }
     return effects
   }
 

@@ -83,7 +83,7 @@ struct HangingThreadTests {
     }
     try await allPass()
 
-    let thread = try await StoppedThread("keelson-replica", of: try #require(node.process).pid)
+    let thread = try await StoppedThread(replicaOf: try #require(node.process).pid)
     do {
       defer { thread.resume() }
       async let kubeReady = Self.firstFailure(of: kube + "/readyz")
@@ -133,7 +133,7 @@ struct HangingThreadTests {
     var responses = watch.makeAsyncIterator()
     _ = try await responses.next()
 
-    let thread = try await StoppedThread("keelson-replica", of: try #require(node.process).pid)
+    let thread = try await StoppedThread(replicaOf: try #require(node.process).pid)
     do {
       defer { thread.resume() }
       #expect(try await curl.wait(seconds: 90) == 0)

@@ -4,7 +4,14 @@ import KeelsonTestSupport
 
 /// Stops one thread of a member, as a read from a disk that never returns does. The others keep running.
 struct StoppedThread {
-  private var resumption = DispatchSemaphore(value: 0)
+  private var resumptions: [DispatchSemaphore] = []
+
+  /// Stops both threads that take turns at running a member's replica.
+  init(replicaOf pid: pid_t) async throws {
+    for _ in 0..<2 {
+      resumptions += try await StoppedThread("keelson-replica", of: pid).resumptions
+    }
+  }
 
   /// Stops the thread while it waits for work, because it then holds no lock that the others need.
   init(_ name: String, of pid: pid_t) async throws {
@@ -12,6 +19,7 @@ struct StoppedThread {
     self = try await eventually("\(name) to wait for work", seconds: 60) {
       let thread = try FileManager.default.contentsOfDirectory(atPath: tasks).first {
         Self.read("\(tasks)/\($0)/comm") == name + "\n" && Self.isIdle("\(tasks)/\($0)")
+          && Self.read("\(tasks)/\($0)/status").contains("TracerPid:\t0\n")
       }
       guard let thread = thread.flatMap({ Int($0) }) else { return nil }
       let task = "\(tasks)/\(thread)"
@@ -29,7 +37,9 @@ struct StoppedThread {
   }
 
   private init(_ thread: Int) async throws {
-    let error: Int32 = await withCheckedContinuation { [resumption] continuation in
+    let resumption = DispatchSemaphore(value: 0)
+    resumptions = [resumption]
+    let error: Int32 = await withCheckedContinuation { continuation in
       // The kernel resumes a tracee when the tracing thread exits.
       Thread.detachNewThread {
         // Swift does not import variadic C functions.
@@ -44,7 +54,9 @@ struct StoppedThread {
     guard error == 0 else { throw HarnessError("ptrace failed with errno \(error)") }
   }
 
-  func resume() { resumption.signal() }
+  func resume() {
+    for resumption in resumptions { resumption.signal() }
+  }
 
   private static func read(_ path: String) -> String {
     (try? String(contentsOfFile: path, encoding: .utf8)) ?? ""
