@@ -124,7 +124,8 @@ struct RunbookTests {
       on m2 systemctl stop keelson
       on m3 systemctl stop keelson
       rm -r m3/var/lib/keelson/*
-      on m1 quorum1
+      # A drill follows only a full backup, so the new timeline's must end before the second restart.
+      (sed() { await 'a restore drill passed' m1/log; command sed "$@"; }; on m1 quorum1)
       on m1 has_shop
       for NAME in m2 m3; do
         PEER_URL=$(. $NAME/etc/keelson/keelson.env; echo $KEELSON_INITIAL_ADVERTISE_PEER_URLS)
@@ -133,7 +134,6 @@ struct RunbookTests {
         on $NAME has_shop
       done
       on m2 quorum4
-      await 'a restore drill passed' m1/log
       [ "$(on m1 control backup list | grep -c '^Timeline')" -ge 2 ]
       """)
   }
