@@ -138,19 +138,18 @@ struct KeelsonSimulatorTests {
   /// the new one.
   private static func seed(for bug: PlantedBug) -> UInt64 {
     switch bug {
-    case .newDiskVoter, .earlyCut, .forgetfulVoter: 2
-    case .uncheckedAppend, .earlyMark: 3
-    case .clientLimitForPeers, .trustedHeader: 4
-    case .oldLeaseClock: 5
-    case .refusedNewcomer: 15
-    case .forgottenVote: 18
-    case .blindBootstrap: 47
-    case .oldTermCommit: 51
-    case .unalignedPieces: 53
-    case .saltlessLog: 71
-    case .unnotedRemainder: 89
-    case .unconfirmedRead: 104
-    case .hastyDeparture: 132
+    case .splitAppliedIndex, .oldLeaseClock, .earlyMark: 2
+    case .uncheckedAppend, .earlyCut: 3
+    case .forgetfulVoter, .clientLimitForPeers, .earlyMembership: 4
+    case .newDiskVoter, .trustedHeader, .replacedWrite: 5
+    case .hastyDeparture: 7
+    case .forgottenVote: 8
+    case .refusedNewcomer: 13
+    case .unnotedRemainder, .blindBootstrap: 42
+    case .unconfirmedRead: 68
+    case .unalignedPieces: 142
+    case .saltlessLog: 181
+    case .oldTermCommit: 187
     default: 1
     }
   }
