@@ -23,20 +23,32 @@ extension SimulatedCluster {
     guard member.replica?.needsLogWrite == true else { return }
     step(member) { replica, effects in
       guard let write = replica.beginLogWrite(into: &effects) else { return }
+      member.logWrite = write
       queue.plan(
         .logWrite(write, member.id, incarnation: member.incarnation),
         at: now + diskLatency(of: member))
     }
   }
 
-  /// Lets a write reach the disk, unless that hangs. A crash before this moment loses the whole write.
+  /// Lets a write reach the disk, unless that hangs.
   func complete(_ write: LogWrite, at member: SimulatedMember) {
     if member.hungUntil > now, !areFaultsSuspended {
       return queue.plan(
         .logWrite(write, member.id, incarnation: member.incarnation), at: now + .milliseconds(10))
     }
+    member.logWrite = nil
     write.run()
     step(member, .logWritten(member.time(now)))
+  }
+
+  /// Lets a crash strike in the middle of the write in progress. Otherwise all of that write is lost.
+  func interruptLogWrite(at member: SimulatedMember, losingPower: Bool) {
+    guard let write = member.logWrite, !member.disk.hasLostPower, below(4) > 0 else { return }
+    member.disk.inject(
+      DiskFault(
+        call: 1 + below(3), duration: .permanent, kind: losingPower ? .powerLoss : .kill,
+        counting: .writesAndSyncs))
+    write.run()
   }
 
   /// Makes a disk hang for a while. Its machine, or all of them, may lose power before it recovers.

@@ -1,5 +1,6 @@
 import KeelsonEnvironment
 import KeelsonPrimitives
+import KeelsonRaft
 import KeelsonReplicaCore
 import KeelsonSimulation
 
@@ -13,6 +14,8 @@ struct FigureEight {
     case awaitsSecond(first: MemberID)
     /// The next leader other than `second` crashes soon after its election.
     case awaitsFirst(second: MemberID)
+    /// The leader of this term replicates only the entries of earlier terms, until it crashes.
+    case replicatesOldEntries(term: Term)
   }
 
   var stage = Stage.none
@@ -33,23 +36,36 @@ extension SimulatedCluster {
   }
 
   /// Called when a member has been elected, before any of its messages are sent.
-  func elected(_ member: SimulatedMember) {
+  func elected(_ member: SimulatedMember, in term: Term) {
     let timeout = settings.electionMilliseconds
     switch overtaking.stage {
     case .awaitsSecond(let first) where member.id != first:
       silence(member)
       overtaking.stage = .awaitsFirst(second: member.id)
+      // It lives long enough to sync its entry, also on a slow disk.
       end(
-        member, inMicroseconds: 500 + below(4_000),
-        downMilliseconds: 3 * timeout + below(6 * timeout))
+        member, inMicroseconds: timeout * (100 + below(900)),
+        downMilliseconds: 3 * timeout + below(3 * timeout))
     case .awaitsFirst(let second) where member.id != second:
       mark(.overtaking)
-      overtaking.stage = .none
+      overtaking.stage = .replicatesOldEntries(term: term)
       end(
-        member, inMicroseconds: 300 + below(6_000),
-        downMilliseconds: 2 * timeout + below(6 * timeout))
+        member, inMicroseconds: timeout * (100 + below(900)),
+        downMilliseconds: 4 * timeout + below(6 * timeout))
     default: break
     }
+  }
+
+  /// Shortens an append as the stage requires. A leader with a lower size limit would send the same.
+  func withholdingNewEntries(_ message: Message) -> Message {
+    guard case .replicatesOldEntries(message.term) = overtaking.stage, !areFaultsSuspended,
+      case .append(var request) = message.content
+    else { return message }
+
+    request.entries.removeAll { $0.term == message.term }
+    var shortened = message
+    shortened.content = .append(request)
+    return shortened
   }
 
   func silence(_ member: SimulatedMember) {

@@ -84,7 +84,7 @@ extension SimulatedCluster {
     for message in messages {
       invariant(message.to != .none, "\(member.id) sends to no member: \(message)")
       for time in arrivals(from: member.id, to: message.to) {
-        queue.plan(.message(message, introduction), at: time)
+        queue.plan(.message(withholdingNewEntries(message), introduction), at: time)
       }
     }
   }

@@ -337,6 +337,7 @@ final class SimulatedCluster {
       mark(.crashAheadOfLog)
     }
     count(\.crashes)
+    interruptLogWrite(at: member, losingPower: losingPower)
     member.close(losingPower: losingPower, entropy)
     transfers.readers = transfers.readers.filter { $0.key.from != member.id }
     queue.plan(.restart(member.id), at: now + .milliseconds(downMilliseconds))
@@ -361,7 +362,7 @@ final class SimulatedCluster {
     body(replica, &effects)
     count(\.steps)
     inspect(at: replica, member.id)
-    if !wasLeader, replica.role == .leader, !isHealing { elected(member) }
+    if !wasLeader, replica.role == .leader, !isHealing { elected(member, in: replica.term) }
     let hasCommitted = wasLeader && replica.role == .leader && replica.commitIndex > commit
     if hasCommitted, !knewChange { checkCommitIsDurable(at: replica, of: cluster) }
     if !hadWaitingEntries, replica.hasWaitingEntries { mark(.slowEngine) }

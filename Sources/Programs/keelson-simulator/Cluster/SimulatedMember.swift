@@ -69,6 +69,8 @@ final class SimulatedMember {
   var fullUntil = MonotonicTime(nanoseconds: 0)
   /// When a removed member stops.
   var retiresAt: MonotonicTime?
+  /// The write of the log that has begun, and has not reached the disk.
+  var logWrite: LogWrite?
   /// The flush in progress, and its last entry.
   private var flush: (engine: MemoryEngine, through: LogIndex)?
   /// The applied index before the last change of the voters that the member has applied.
@@ -251,6 +253,7 @@ final class SimulatedMember {
     hub?.close()
     hub = nil
     peers = nil
+    logWrite = nil
     flush = nil
     incomingSnapshot = nil
     lock = nil
