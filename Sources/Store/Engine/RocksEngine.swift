@@ -1,4 +1,5 @@
 internal import CKeelsonRocksDB
+internal import CKeelsonRocksFlush
 internal import Glibc
 public import KeelsonPrimitives
 internal import Synchronization
@@ -166,18 +167,15 @@ public final class RocksEngine: Engine {
     guard isOrdered(first, before: limit) else { return }
     // The compaction starts with a flush if the range overlaps a memtable, and does not report when that flush ends.
     try unsafe withoutWriters { (database, settings) throws(EngineError) in
-      let before = unsafe database.number("rocksdb.background-errors")
+      var message: UnsafeMutablePointer<CChar>?
       unsafe withCharacters(first) { start, startLength in
         unsafe withCharacters(limit) { end, endLength in
-          unsafe rocksdb_compact_range_cf_opt(
+          unsafe keelson_rocksdb_compact(
             database.pointer, database.family(table), settings.compact, start, startLength, end,
-            endLength)
+            endLength, &message)
         }
       }
-      // The C API returns no status for a compaction, so check the error counter.
-      if unsafe database.number("rocksdb.background-errors") != before {
-        throw .failed(detail: "\(directory): a compaction failed")
-      }
+      if unsafe message != nil { throw RocksError.during(unsafe takeMessage(message), directory) }
     }
   }
 

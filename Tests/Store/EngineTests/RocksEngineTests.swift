@@ -273,6 +273,41 @@ struct RocksEngineTests {
     engine.close()
   }
 
+  @Test(
+    "a flush after a background compaction hit a full disk does not prevent the recovery",
+    .needsMount)
+  func fullDiskInCompaction() throws {
+    let directory = TemporaryDirectory()
+    try #require(mount("tmpfs", directory.path, "tmpfs", 0, "size=16m") == 0)
+    defer { umount2(directory.path, 2) }
+    var options = RocksEngine.Options()
+    options.memtableBytes = 4 << 20
+    let engine = try RocksEngine(directory: directory.path + "/engine", options: options)
+    defer { engine.close() }
+    try fill(engine, 0..<2_000, bytes: 1_000)
+    try engine.flush()
+
+    // Small flushes fit, but their compaction with the large file does not.
+    let reserve = directory.path + "/reserve"
+    let filler = directory.path + "/filler"
+    let file = open(reserve, O_CREAT | O_WRONLY, 0o600)
+    try #require(posix_fallocate(file, 0, 1 << 20) == 0)
+    close(file)
+    fillDisk(filler)
+    unlink(reserve)
+    for _ in 1..<options.level0Files {
+      try fill(engine, 1_000..<1_001)
+      try engine.flush()
+    }
+    try blockUntil("a failed compaction", seconds: 240) { engine.statistics.backgroundErrors > 0 }
+
+    try fill(engine, 2_000..<2_001)
+    #expect(throws: EngineError.self) { try engine.flush() }
+    unlink(filler)
+    try blockUntil("a flush that succeeds") { (try? engine.flush()) != nil }
+    #expect(try contents(engine, .records).count == 2_001)
+  }
+
   @Test("an engine whose flush hit a full disk resumes by itself once there is space", .needsMount)
   func fullDiskRecovery() throws {
     let directory = TemporaryDirectory()

@@ -98,6 +98,35 @@ struct DefragmentTests {
     try await WireClient(port: machine.server.clientPort).put("key", "after")
   }
 
+  @Test("can be repeated after its rewrite has run out of space")
+  func failedRewrite() async throws {
+    let machine = try await Machine(megabytes: 48)
+    defer { machine.end() }
+    let client = try await WireClient(port: machine.server.clientPort)
+    var revision: Int64 = 0
+    for number in 0..<40 {
+      let key = number.isMultiple(of: 4) ? "overwritten" : "key\(number)"
+      revision = try await client.put(key, String(repeating: "v", count: 100_000)).header.revision
+    }
+    try #require(try await machine.control("defrag").code == 0)
+
+    // There is room for a flush, but not for the 3 MB that the rewrite keeps.
+    try await machine.fill()
+    _ = try await machine.space.run("truncate -s -2M \(machine.mount.path)/ballast")
+    try #require(try await machine.control("compaction", "\(revision)").code == 0)
+    for _ in 0..<2 {
+      let refused = try await machine.control("defrag")
+      #expect(refused.errors.contains("No space left on device"), "\(refused)")
+      try await client.put("key", "between")
+    }
+
+    _ = try await machine.space.run("mount -o remount,size=512m \(machine.mount.path)")
+    let done = try await machine.control("defrag")
+    #expect(done.code == 0, "\(done)")
+    #expect(try await machine.engineKilobytes() < 3_500)
+    #expect(try await machine.server.stop() == 0)
+  }
+
   @Test("fails if the disk fills up meanwhile, and works as soon as there is room", .release)
   func littleRoom() async throws {
     let machine = try await Machine(megabytes: 48)

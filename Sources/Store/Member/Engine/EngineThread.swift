@@ -248,7 +248,6 @@ final class EngineThread: @unchecked Sendable {
       shared.engineWork.requestFlush()
       return false
     }
-    // RocksDB skips a compaction without an error if it has stopped in the meantime, but a flush then fails.
     guard reclaim(), flush() else {
       endDefragmentation(.store(lastError))
       return false
@@ -304,9 +303,9 @@ final class EngineThread: @unchecked Sendable {
       } catch {
         switch error {
         case .corrupt(let detail): throw .corrupt(detail: detail)
-        // RocksDB does not report why a compaction failed. If the error is permanent, the next write reports it.
-        case .noSpace(let detail), .failed(let detail), .locked(let detail):
-          throw .engineFull(detail: "\(detail); the disk may be full")
+        case .noSpace(let detail): throw .engineFull(detail: "\(detail); enlarge the volume")
+        // A snapshot may have replaced the engine. If the error is permanent, the next write reports it.
+        case .failed(let detail), .locked(let detail): throw .engineFull(detail: detail)
         }
       }
     }
