@@ -165,6 +165,44 @@ struct SlowDiskTests {
     #expect(try scene.put())
   }
 
+  @Test("lose their leader if the only other voter's disk has hung until it takes no more entries")
+  func lastVoterIsFull() throws {
+    let scene = try Scene { $0.raft.unsyncedBytes = 50_000 }
+    scene.followers[0].syncTicks = .max
+    for _ in 0..<20 {
+      #expect(try scene.put(bytes: 10_000))
+      scene.group.tick()
+    }
+    scene.group.tick(100)
+    #expect(try scene.put())
+
+    scene.group.crash(scene.followers[1])
+    let put = Command.store(.put(PutOperation(key: [1], value: [2])))
+    let id = scene.group.propose(put, at: scene.leader)
+    scene.group.tick(120)
+    #expect(scene.leader.replica?.leader == MemberID.none)
+    guard case .failure(.timeout) = scene.leader.responses[id] else {
+      Issue.record("the write has not timed out")
+      return
+    }
+  }
+
+  @Test("do not lag once they are the only voter")
+  func laggingSuccessor() throws {
+    let scene = try Scene()
+    let slow = scene.followers[0]
+    let replica = try #require(slow.replica)
+    _ = scene.group.propose(.membership(.remove(scene.followers[1].id)), at: scene.leader)
+    scene.group.tick(5)
+    try #require(replica.cluster.members.count == 2)
+
+    slow.syncTicks = 15
+    _ = scene.group.propose(.membership(.remove(scene.leader.id)), at: scene.leader)
+    scene.group.tick(100)
+    #expect(replica.role == .leader)
+    #expect(!replica.isLagging)
+  }
+
   @Test("report a follower that cannot keep up, without flapping, until it has caught up")
   func lag() throws {
     let scene = try Scene { $0.raft.inFlightBytes = 4_000 }

@@ -310,6 +310,8 @@ extension RaftNode {
     transferee = .none
     uncommitted.removeAll()
     diskLag = DiskLag()
+    // A sole voter does not tick, so a follower's last sample would stand for ever.
+    commitLag = CommitLag()
     rounds = ReadIndexQueue()
     refuse(forwarded.removeAll(), into: &effects)
     termStart = lastIndex.next

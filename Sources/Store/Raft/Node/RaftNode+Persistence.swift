@@ -33,7 +33,9 @@ extension RaftNode {
   /// Counts a tick for the writes that wait.
   mutating func tickDisk() {
     pendingPersists.tick()
-    let isStuck = commitIndex == commitAtLastTick && commitIndex < lastIndex
+    // With a full backlog, the member refuses the entries that would show what the cluster waits for.
+    let mayBeNeeded = commitIndex < lastIndex || isDiskBacklogFull
+    let isStuck = mayBeNeeded && commitIndex == commitAtLastTick
     blockedTicks = isStuck ? min(blockedTicks + 1, pendingPersists.waitTicks) : 0
     commitAtLastTick = commitIndex
   }
