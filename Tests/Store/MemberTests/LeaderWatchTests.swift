@@ -1,5 +1,6 @@
 import KeelsonEnvironment
 import KeelsonPrimitives
+import KeelsonRaft
 import Testing
 
 @testable import KeelsonMember
@@ -17,7 +18,7 @@ struct LeaderWatchTests {
     func look(_ leader: MemberID, _ hasMajority: Bool = true, at second: UInt64)
       -> LeaderWatch.Change?
     {
-      watch.look(leader, hasMajority: hasMajority, at: Self.second(second))
+      watch.look(leader, hasMajority: hasMajority, lastEntry: .zero, at: Self.second(second))
     }
     // A joining member has not lost a leader.
     #expect(look(.none, false, at: 1) == nil)
@@ -34,5 +35,20 @@ struct LeaderWatchTests {
     #expect(look(.none, false, at: 12) == .lostMajority)
     #expect(look(.none, true, at: 13) == nil)
     #expect(look(one, at: 13) == .found(one, after: .seconds(1)))
+  }
+
+  @Test("is repeated if a slow disk syncs further entries after the leader was lost")
+  func lateSync() {
+    var watch = LeaderWatch()
+    func look(_ leader: MemberID, synced index: UInt64) -> LeaderWatch.Change? {
+      let entry = EntryID(index: LogIndex(index), term: Term(1))
+      return watch.look(leader, hasMajority: false, lastEntry: entry, at: Self.second(index))
+    }
+    #expect(look(MemberID(1), synced: 1) == nil)
+    #expect(look(MemberID(1), synced: 2) == nil)
+    #expect(look(.none, synced: 3) == .lostMajority)
+    #expect(look(.none, synced: 3) == nil)
+    #expect(look(.none, synced: 9) == .logChanged)
+    #expect(look(.none, synced: 9) == nil)
   }
 }

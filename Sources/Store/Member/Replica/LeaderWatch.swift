@@ -1,5 +1,6 @@
 internal import KeelsonEnvironment
 internal import KeelsonPrimitives
+internal import KeelsonRaft
 
 /// Detects the loss and the return of a leader, and reports each change once.
 struct LeaderWatch {
@@ -8,6 +9,8 @@ struct LeaderWatch {
     case lostLeader(MemberID)
     /// There is no leader, and too few members are reachable to elect one.
     case lostMajority
+    /// There is still no leader, and the durable log has another end than was last reported.
+    case logChanged
     /// There is a leader again after the given time.
     case found(MemberID, after: Duration)
     /// The leader changed with no observed leaderless period.
@@ -18,27 +21,38 @@ struct LeaderWatch {
   var loggedRole: [MemberNotice.Detail] = []
   var loggedMembers: [MemberNotice.Detail] = []
 
+  /// What has been reported since the leader was lost.
+  private struct Outage {
+    let since: MonotonicTime
+    var lastEntry: EntryID
+    var lacksMajority = false
+  }
+
   private var last = MemberID.none
-  private var lostAt: MonotonicTime?
-  private var hasReportedQuorumLoss = false
+  private var outage: Outage?
 
   /// Returns the change since the last call, if any. A member that never had a leader is still joining, which is
   /// reported elsewhere.
   mutating func look(
-    _ leader: MemberID, hasMajority: @autoclosure () -> Bool, at now: MonotonicTime
+    _ leader: MemberID, hasMajority: @autoclosure () -> Bool, lastEntry: EntryID,
+    at now: MonotonicTime
   ) -> Change? {
     guard leader == .none else {
-      defer { (last, lostAt, hasReportedQuorumLoss) = (leader, nil, false) }
-      if let lostAt { return .found(leader, after: now - lostAt) }
+      defer { last = leader }
+      if let ended = outage.take() { return .found(leader, after: now - ended.since) }
       return last == .none || last == leader ? nil : .replaced(by: leader)
     }
     if last == .none { return nil }
-    let isNew = lostAt == nil
-    if isNew { lostAt = now }
-    if !hasReportedQuorumLoss, !hasMajority() {
-      hasReportedQuorumLoss = true
+
+    let earlier = outage
+    var current = earlier ?? Outage(since: now, lastEntry: lastEntry)
+    defer { outage = current }
+    current.lastEntry = lastEntry
+    if !current.lacksMajority, !hasMajority() {
+      current.lacksMajority = true
       return .lostMajority
     }
-    return isNew ? .lostLeader(last) : nil
+    guard let earlier else { return .lostLeader(last) }
+    return earlier.lastEntry == lastEntry ? nil : .logChanged
   }
 }

@@ -9,7 +9,8 @@ extension ReplicaThread {
   func reportLeader(_ now: MonotonicTime) {
     if let debugLog = shared.configuration.debugLog { logChanges(to: debugLog) }
 
-    let change = leaderWatch.look(replica.leader, hasMajority: reachesMajority, at: now)
+    let change = leaderWatch.look(
+      replica.leader, hasMajority: reachesMajority, lastEntry: replica.lastDurableEntry, at: now)
     guard let change, !isRemoved, !shared.isStopping.load(ordering: .relaxed) else { return }
     shared.configuration.log(notice(of: change))
   }
@@ -37,12 +38,16 @@ extension ReplicaThread {
     case .lostLeader(let leader):
       return MemberNotice(
         .warning, "the cluster has lost its leader: writes wait until there is another",
-        [.init("leader", "\(leader)")] + details)
+        [.init("leader", "\(leader)"), lastEntryDetail] + details)
     case .lostMajority:
       return MemberNotice(
         .error,
         "too few members are within reach to elect a leader: writes wait until a majority is back",
         details + [lastEntryDetail])
+    case .logChanged:
+      return MemberNotice(
+        .information, "the log has been synced further, and there is still no leader",
+        [lastEntryDetail])
     case .found(let leader, let time):
       return MemberNotice(
         .information, "the cluster has a leader again",
@@ -109,7 +114,7 @@ extension Message {
     switch content {
     case .voteRequest(let request):
       let kind = request.isPreVote ? "pre-vote" : "vote"
-      return ("a \(kind) request", [.init("last-entry", "\(request.last)")])
+      return ("a \(kind) request", [.init("candidate-log", "\(request.last)")])
     case .voteResponse(let response):
       let kind = response.isPreVote ? "pre-vote" : "vote"
       return ("a \(kind) response", [.init("granted", "\(response.isGranted)")])
