@@ -1,3 +1,7 @@
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import Synchronization
 import Testing
 
 @testable import KeelsonMember
@@ -94,5 +98,34 @@ struct AvailabilityTests {
     var member = Member()
     #expect(member.report(.removed) == .sendAway(.removed))
     #expect(member.wait(seconds: 6) == [5_000: .repeatSendAway])
+  }
+
+  @Test("refuses only the requests that a hung replica has not taken")
+  func refusal() {
+    let queue = SubmissionQueue(bound: 10)
+    let responses = Mutex<[String]>([])
+    let now = MonotonicTime(nanoseconds: 0)
+    func renewal(_ name: String) -> Submission {
+      let kind = Submission.Kind.renewLease(LeaseID(1)) { result in
+        #expect(result.error == .noLeader)
+        responses.withLock { $0.append(name) }
+      }
+      return Submission(kind: kind, arrived: now, deadline: now + .seconds(1))
+    }
+    var contents = SubmissionQueue.Contents()
+
+    #expect(queue.add(renewal("taken")) == nil)
+    queue.take(into: &contents)
+    #expect(queue.add(renewal("queued")) == nil)
+    let readError = queue.add(read: { _ in responses.withLock { $0.append("read") } })
+    #expect(readError == nil)
+    queue.refuseQueued(.noLeader)
+    #expect(responses.withLock { $0 } == ["queued", "read"])
+
+    // A refused request must not run when the replica wakes up.
+    #expect(queue.add(renewal("later")) == nil)
+    queue.take(into: &contents)
+    #expect(contents.submissions.count == 1)
+    #expect(contents.reads.isEmpty)
   }
 }
