@@ -35,7 +35,8 @@ struct ObjectCreation: Sendable {
     }
     let unavailable =
       try allocator?.complete(&object, replacing: nil, requested: proposed.object, target) ?? []
-    var errors = errors(in: object) + strategy.validateEmptyLists(in: proposed.object)
+    var errors = admission.once("validated", of: object) { self.errors(in: object) }
+    errors += strategy.validateEmptyLists(in: proposed.object)
     errors += admission.privilegeErrors(in: object)
     if errors.isEmpty { errors = unavailable }
     errors += AdmissionObjectRules.errors(in: object, replacing: nil, target.type)

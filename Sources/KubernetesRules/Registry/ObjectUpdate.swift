@@ -64,7 +64,9 @@ struct ObjectUpdate: Sendable {
     {
       throw PartialUpdate.needsWholeObject
     }
-    var errors = onlyRemovesFinalizers(new, old) ? [] : errors(from: old, to: new)
+    var errors = admission.once("validated", of: new) {
+      onlyRemovesFinalizers(new, old) ? [] : self.errors(from: old, to: new)
+    }
     if subresource == nil { errors += strategy.validateEmptyLists(in: proposed.object) }
     if subresource != "status", subresource != "scale" {
       errors += admission.privilegeErrors(in: new)
