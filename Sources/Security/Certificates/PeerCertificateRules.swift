@@ -112,7 +112,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
   ///
   /// - Returns: the chain from the leaf to the CA.
   /// - Throws: the reason for rejecting the peer.
-  /// - Cost: two signature verifications, about 0.2 ms.
+  /// - Cost: about 0.8 ms with OpenSSL 3.0, more than half of it to decode the public key.
   public func verify(_ presented: [Bytes]) throws(CertificateError) -> [Bytes] {
     try verify(parsed: Self.read(presented))
   }

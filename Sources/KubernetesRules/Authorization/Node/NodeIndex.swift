@@ -75,8 +75,12 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
 
   /// Counts a reference, and returns the dictionary's own copy of its key.
   private static func count(_ key: Bytes, in counts: inout [Bytes: Int]) -> Bytes {
-    counts[key, default: 0] += 1
-    return counts.index(forKey: key).map { counts.keys[$0] } ?? key
+    guard let index = counts.index(forKey: key) else {
+      counts[key] = 1
+      return key
+    }
+    counts.values[index] += 1
+    return counts.keys[index]
   }
 
   private mutating func setVolume(_ key: Bytes, _ new: Volume?) {

@@ -13,7 +13,7 @@ final class ClientCertificateConnections: Sendable {
   }
 
   private let entries = Mutex<[ObjectIdentifier: Entry]>([:])
-  /// Runs the checks off the event loops: each takes 0.2 ms, and there may be thousands.
+  /// Runs the checks off the event loops: each takes about a millisecond, and there may be thousands.
   private let queue = DispatchQueue(label: "keelson.certificates")
 
   /// Tracks a connection until it closes.
