@@ -79,11 +79,12 @@ struct KeelsonSimulatorTests {
   /// - 13543: the checks expected a member to keep up although its engine is slower than the clients.
   /// - 20270270: a founder restarted during the first election, took itself for unconfirmed, and no majority was left.
   /// - 20270290: the checks expected a distant member to catch up while the leader kept checkpointing leases.
+  /// - 20270105985: the checks looked for the disk of a voter that had no machine yet.
   @Test(
     "finds no violation in the seeds that once found one", .release,
     arguments: [
       (32, 20), (18_944, 10), (2_212_900_249, 10), (2_212_319_368, 10), (2_223_010_104, 10),
-      (13_543, 10), (20_270_270, 10), (20_270_290, 10),
+      (13_543, 10), (20_270_270, 10), (20_270_290, 10), (20_270_105_985, 10),
     ] as [(UInt64, Int)])
   func found(seed: UInt64, seconds: Int) throws {
     try Self.simulate(seed: seed, seconds: seconds)
@@ -138,18 +139,20 @@ struct KeelsonSimulatorTests {
   /// the new one.
   private static func seed(for bug: PlantedBug) -> UInt64 {
     switch bug {
-    case .splitAppliedIndex, .oldLeaseClock, .earlyMark: 2
-    case .uncheckedAppend, .earlyCut: 3
-    case .forgetfulVoter, .clientLimitForPeers, .earlyMembership: 4
-    case .newDiskVoter, .trustedHeader, .replacedWrite: 5
+    case .oldLeaseClock, .earlyMark, .engineAhead: 2
+    case .uncheckedAppend, .earlyCut, .earlyMembership: 3
+    case .deniedForward: 4
+    case .forgetfulVoter, .trustedHeader, .replacedWrite: 5
     case .hastyDeparture: 7
     case .forgottenVote: 8
-    case .refusedNewcomer: 13
-    case .unnotedRemainder, .blindBootstrap: 42
-    case .unconfirmedRead: 68
-    case .unalignedPieces: 142
-    case .saltlessLog: 181
-    case .oldTermCommit: 187
+    case .newDiskVoter: 13
+    case .refusedNewcomer: 16
+    case .unconfirmedRead: 21
+    case .blindBootstrap: 29
+    case .unnotedRemainder: 42
+    case .oldTermCommit: 57
+    case .saltlessLog: 71
+    case .unalignedPieces: 76
     default: 1
     }
   }

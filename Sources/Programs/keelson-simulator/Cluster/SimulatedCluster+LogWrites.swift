@@ -66,14 +66,14 @@ extension SimulatedCluster {
   /// are down or damaged may have had it, and count.
   func checkCommitIsDurable(at leader: Replica, of cluster: ClusterState) {
     let voters = cluster.raftConfiguration.voters
-    let lacking = voters.map(member).filter { voter in
-      guard let replica = voter.replica, voter.health == .sound else { return false }
+    let lacking = voters.filter { id in
+      // A voter may have been added before its machine exists.
+      guard Int(id.rawValue) <= members.count else { return true }
+      guard let replica = member(id).replica, member(id).health == .sound else { return false }
       return replica.stableIndex < leader.commitIndex
     }
     if 2 * lacking.count < voters.count { return }
-    fail(
-      .durability, "\(leader.commitIndex) is committed, and \(lacking.map(\.id)) have not synced it"
-    )
+    fail(.durability, "\(leader.commitIndex) is committed, and \(lacking) have not synced it")
   }
 
   /// Checks that a restarted member still knows of each membership change that it had applied.
