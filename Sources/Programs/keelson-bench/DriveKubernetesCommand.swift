@@ -62,9 +62,12 @@ struct DriveKubernetesCommand: AsyncParsableCommand {
     let (connector, _) = try await KubernetesConnector.whenReady(on: loop) {
       try KubernetesConnector(data: data, port: port)
     }
-    let clients = try await connector.connect(connections, on: loop)
-    try await KubernetesObjects.prepare(clients[0])
-    for request in preparation { _ = try await clients[0].call(request) }
+    let preparer = try await connector.connect(on: loop)
+    try await KubernetesObjects.prepare(preparer)
+    for request in preparation { _ = try await preparer.call(request) }
+    // The server would close the other connections, if they were silent during a slow preparation.
+    let clients = try await [preparer] + connector.connect(connections - 1, on: loop)
+
     // New objects need names that no earlier run has used.
     let first = Int(ProcessClock.now * 1e3) % 1_000_000_000 * 1_000
     if kind == .watch {
