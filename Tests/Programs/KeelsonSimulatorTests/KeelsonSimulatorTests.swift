@@ -49,9 +49,7 @@ struct KeelsonSimulatorTests {
   }
 
   /// Seeds that together take every rare path. `keelson-simulator --seed N --seconds 10` lists the paths of one.
-  private static let rarePathSeeds: [UInt64] = [
-    2, 3, 4, 6, 7, 8, 9, 11, 17, 19, 21, 22, 23, 24, 27, 32, 34, 39, 52, 55,
-  ]
+  private static let rarePathSeeds: [UInt64] = [2, 4, 9, 10, 13, 18, 24, 26, 27, 39, 47]
 
   @Test(
     "takes every rare path", .release, .long,
