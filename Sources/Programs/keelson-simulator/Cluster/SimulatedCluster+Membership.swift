@@ -21,6 +21,8 @@ struct Membership {
   var absent: MemberID?
   /// A member that restarts at a new address when the cluster has recorded it.
   var move: (id: MemberID, address: String)?
+  /// The members that have been admitted to vote at some time. A real one then publishes its name.
+  var started: Set<MemberID> = []
   /// When the last membership change was requested.
   var requestedAt = MonotonicTime(nanoseconds: 0)
 
@@ -39,6 +41,9 @@ extension SimulatedCluster {
     unwarnedFounders.removeAll {
       guard let replica = member($0).replica else { return false }
       return replica.awaited?.isEmpty ?? true
+    }
+    for member in members where member.replica?.isRecovering == false {
+      membership.started.insert(member.id)
     }
     if rollback != nil { return advanceRollback() }
     if startSecondVoter() { return }
@@ -152,6 +157,14 @@ extension SimulatedCluster {
   }
 
   private func sendRequest(_ leader: SimulatedMember, _ change: MembershipChange) {
+    // A server refuses to remove a voter unless a quorum of the others has started.
+    if case .remove(let id) = change, let voters = leader.replica?.cluster.raftConfiguration.voters,
+      voters.contains(id)
+    {
+      let rest = voters.filter { $0 != id }
+      guard rest.count(where: membership.started.contains) > rest.count / 2 else { return }
+    }
+
     membership.requestedAt = now
     nextRequest += 1
     let request = propose(.membership(change), RequestID(rawValue: nextRequest))
