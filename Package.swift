@@ -427,7 +427,10 @@ let package = Package(
       ]),
     module(
       "Adapters/ManifestRepositories",
-      ["APIMachinery", "Descriptors", "Documents", "LinuxEnvironment", "Manifests", "Primitives"]),
+      [
+        "APIMachinery", "Descriptors", "Documents", "FieldManager", "Kinds", "LinuxEnvironment",
+        "Manifests", "Primitives",
+      ]),
     module(
       "Adapters/Recovery",
       [
@@ -519,7 +522,7 @@ let package = Package(
       [
         "KubernetesRuntime", "Primitives", "Environment", "LinuxEnvironment", "MVCC", "Documents",
         "CEL", "APIMachinery", "Kinds", "Serialization", "Controllers", "Member", "Archive", "Jobs",
-        "KubernetesAPI",
+        "KubernetesAPI", "Manifests",
       ]),
 
     // Programs.

@@ -5,6 +5,13 @@ package enum RepositoryLimits {
   static let repositoryDepth = 32
   /// The number of Flux Kustomizations and Applications that one run follows.
   static let followedSources = 20_000
+  /// The number of kustomizations that the outline of one build visits.
+  static let outlinedFolders = 20_000
+  /// The number of Applications that one ApplicationSet generates.
+  static let generatedApplications = 5_000
+  /// The steps that one Go template may take, and the size of a text that it produces.
+  static let templateSteps = 100_000
+  static let templateBytes = 1 << 20
   /// How often a cluster is read again because its first orders were applied in another form.
   static let orderRevisions = 8
   /// How much the substitution of variables may add to one object.
@@ -19,6 +26,10 @@ package enum RepositoryLimits {
   static let combinations = 32
   package static let schemaBytes = 16 << 20
   package static let schemaSeconds = 30
+  /// How often a schema is requested from a server that responds with 429 or 5xx.
+  package static let schemaAttempts = 4
+  /// The longest `Retry-After` that is honored.
+  package static let schemaRetrySeconds = 30
   /// The number of schemas that one run downloads.
   package static let schemaDownloads = 2_000
 }

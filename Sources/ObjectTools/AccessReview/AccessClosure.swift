@@ -13,6 +13,8 @@ struct Chain {
   /// Whether it uses a right of the subject itself that a new cluster lacks. Otherwise the chain
   /// belongs to one of the subject's groups, or to a built-in controller.
   var isOwn = false
+  /// The first grant by which the subject has such a right.
+  var ownGrant: RoleGrant?
 
   var title: ByteString { subject.origin.map { "\($0.kind) \($0.name)" } ?? "" }
   var isDirect: Bool { steps.allSatisfy { $0.technique == "admin" } }
@@ -150,10 +152,9 @@ struct AccessClosure {
       guard let record else { return [] }
 
       let (step, needs) = (steps[gains[record].step], edges[gains[record].step].needs)
-      chain.isOwn =
-        chain.isOwn
-        || step.evidence.contains { origin == .subject($0.grant.subject) && !$0.isDefault }
-        || step.technique == "etcd"
+      let ownRight = step.evidence.first { origin == .subject($0.grant.subject) && !$0.isDefault }
+      chain.ownGrant = chain.ownGrant ?? ownRight?.grant
+      chain.isOwn = chain.isOwn || ownRight != nil || step.technique == "etcd"
       let own: [Chain.Use] = step.evidence.map { ($0.grant.subject.title, $0.text) }
       let actor = own.first?.holder ?? (step.technique.isEmpty ? recipient : chain.title)
       var uses = chain.append(step, own + needs.flatMap { explain($0, for: actor) }, for: recipient)

@@ -17,7 +17,7 @@ extension ClusterAccess {
       escalations.append(
         Finding(
           check: .escalation, subject: chain.title, message: "can become cluster-admin",
-          chain: chain.steps))
+          chain: chain.steps, cause: chain.ownGrant.map { .subject(of: $0) }))
     }
 
     var findings = Findings(unseen: unseen + inventory.unseen, isIncomplete: isIncomplete)
@@ -48,7 +48,8 @@ extension ClusterAccess {
     else { return nil }
     return Finding(
       check: .public, subject: grant.bindingTitle,
-      message: "gives \(grant.roleTitle) to \(audience): \(rule.summary)")
+      message: "gives \(grant.roleTitle) to \(audience): \(rule.summary)",
+      cause: .subject(of: grant))
   }
 
   private static func isDefault(_ rule: PolicyRule, in defaults: [PolicyRule]) -> Bool {
@@ -74,7 +75,11 @@ extension ClusterAccess {
       return PolicyRule.all(of: role).filter {
         [$0.verbs, $0.apiGroups, $0.resources, $0.nonResourceURLs].joined().contains("*")
           && !inherited.contains($0) && !Self.isDefault($0, in: defaults)
-      }.map { Finding(check: .wildcard, subject: title, message: "allows \($0.summary)") }
+      }.map {
+        Finding(
+          check: .wildcard, subject: title, message: "allows \($0.summary)",
+          cause: .rule($0, ofRole: title))
+      }
     }
   }
 
@@ -82,17 +87,20 @@ extension ClusterAccess {
     let defaults = Dictionary(grouping: Self.defaults.allGrants, by: \.subject)
     var (findings, seen) = ([Finding](), Set<ByteString>())
     for grant in grants {
-      func report(_ check: Finding.Check, _ reference: ByteString) {
+      func report(_ check: Finding.Check, _ reference: ByteString, _ cause: Finding.Cause) {
         let message = "\(reference), which does not exist"
-        findings.append(Finding(check: check, subject: grant.bindingTitle, message: message))
+        findings.append(
+          Finding(check: check, subject: grant.bindingTitle, message: message, cause: cause))
       }
       let isRoleKnown = !unreadTypes.contains(grant.roleName.type)
       if grant.rules == nil, isRoleKnown, seen.insert(grant.bindingTitle).inserted {
-        report(.missingRole, "refers to \(grant.roleTitle)")
+        report(.missingRole, "refers to \(grant.roleTitle)", .role(of: grant))
       }
       let isDefault = defaults[grant.subject]?.contains { $0.roleTitle == grant.roleTitle } ?? false
       if !inventory.has(grant.subject), !isDefault {
-        report(.missingAccount, "gives \(grant.roleTitle) to \(grant.subject.title)")
+        report(
+          .missingAccount, "gives \(grant.roleTitle) to \(grant.subject.title)", .subject(of: grant)
+        )
       }
     }
     return findings

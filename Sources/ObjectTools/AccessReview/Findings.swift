@@ -19,6 +19,11 @@ package struct Finding {
   var subject: ByteString
   var message: ByteString
   var chain: [Chain.Link] = []
+  var cause: Cause?
+  /// The place of the cause in the manifests, or that of a stale entry in its file.
+  var location: (file: ByteString, position: Position)?
+  /// The charts that were not rendered, and that may create the missing role or account.
+  var charts: [ByteString] = []
   /// Why the finding is accepted, if it is.
   var reason: ByteString?
   /// The clusters that have it, if the input has several.
@@ -44,15 +49,23 @@ package struct Finding {
       "severity": .string(severity.rawValue), "subject": .string(subject),
     ]).with("reason", reason.map(Value.string))
       .with("clusters", clusters.isEmpty ? nil : Value(strings: clusters))
+      .with("charts", charts.isEmpty ? nil : Value(strings: charts))
   }
 
   var text: ByteString {
     var lines = ["\(check.rawValue): \(subject) \(message) [\(severity.rawValue)]"]
     if !clusters.isEmpty { lines.append("  in " + clusters.joined(separator: ", ")) }
+    if !charts.isEmpty { lines.append("  " + chartNote) }
     for (number, step) in chain.enumerated() {
       lines += ["  \(number + 1). \(step.text)"] + step.evidence.map { "       " + $0 }
     }
     return lines.map { TerminalText.printable($0) + "\n" }.joined()
+  }
+
+  private var chartNote: ByteString {
+    let named = charts.prefix(3).joined(separator: ", ")
+    let others = charts.count > 3 ? " and \(charts.count - 3) more" : ""
+    return "a chart that was not rendered may create it: \(named)\(others)"
   }
 }
 
@@ -60,7 +73,7 @@ package struct Finding {
 package struct Findings {
   var unseen: [ByteString]
   /// Whether roles or bindings could not be read, so that a lack of findings means nothing.
-  package let isIncomplete: Bool
+  package var isIncomplete: Bool
   var notes: [ByteString] = []
   var open: [Finding] = []
   var accepted: [Finding] = []
@@ -75,7 +88,10 @@ package struct Findings {
   }
 
   /// Sets aside the findings that a file lists. An entry that matches none is a finding itself.
-  package mutating func accept(_ file: Value) throws {
+  /// - Parameter document: the same file with its positions.
+  package mutating func accept(_ file: Value, named name: ByteString, _ document: SourceNode?)
+    throws
+  {
     guard let entries = file["accepted"]?.elements else {
       throw SourceFailure("it must have the list \"accepted\"")
     }
@@ -92,7 +108,11 @@ package struct Findings {
       for index in matches { open[index].reason = reason }
       if matches.isEmpty {
         let message = "is accepted for \(check.rawValue), but has no such finding"
-        open.append(Finding(check: .stale, subject: subject, message: message))
+        let position = document?["accepted"]?.elements?.dropFirst(number).first?.position
+        open.append(
+          Finding(
+            check: .stale, subject: subject, message: message, location: (name, position ?? .start))
+        )
       }
     }
     (accepted, open) = (open.filter { $0.reason != nil }, open.filter { $0.reason == nil })
@@ -108,16 +128,14 @@ package struct Findings {
     return report
   }
 
-  /// - Parameter path: the input, because code scanners show only results that have a file.
+  /// Returns the open findings. GitHub would show an accepted one as an alert, even if it is suppressed.
+  /// - Parameter path: for the findings without a manifest, because code scanners need a file.
   package func sarif(about path: ByteString?) -> Value {
-    let results = (open + accepted).map { finding in
+    let results = open.map { finding in
       let level: Value = [.high: "error", .medium: "warning"][finding.severity] ?? "note"
-      let suppression = finding.reason.map {
-        Value.object(["justification": .string(TerminalText.lines($0)), "kind": "external"])
-      }
-      // Either all results of a run have the property, or none (section 3.27.23).
-      return SARIF.result(finding.check.rawValue, level, finding.text, in: path)
-        .with("suppressions", accepted.isEmpty ? nil : .array(suppression.map { [$0] } ?? []))
+      return SARIF.result(
+        finding.check.rawValue, level, finding.text, in: finding.location?.file ?? path,
+        at: finding.location?.position ?? .start)
     }
     return SARIF.log(
       results, rules: Finding.Check.allCases.map { .object(["id": .string($0.rawValue)]) },
@@ -146,8 +164,11 @@ extension Findings {
           finding.chain[number].text = reworded(step.text)
           finding.chain[number].evidence = step.evidence.map(reworded)
         }
+        // Each cluster has its own charts, but the finding is the same.
+        let charts = exchange(&finding.charts, with: []).map(reworded)
         let index = indexes[finding.text] ?? open.count
         if indexes.updateValue(index, forKey: finding.text) == nil { open.append(finding) }
+        open[index].charts += charts.filter { !open[index].charts.contains($0) }
         if parts.count > 1 { open[index].clusters.append(cluster) }
       }
     }

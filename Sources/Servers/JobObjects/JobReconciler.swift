@@ -8,6 +8,7 @@ internal import KeelsonKubernetesAPI
 internal import KeelsonKubernetesRuntime
 internal import KeelsonLinuxEnvironment
 internal import KeelsonMVCC
+internal import KeelsonManifests
 internal import KeelsonMember
 internal import KeelsonPrimitives
 internal import KeelsonSerialization

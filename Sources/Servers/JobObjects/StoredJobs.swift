@@ -7,6 +7,7 @@ internal import KeelsonKinds
 internal import KeelsonKubernetesAPI
 public import KeelsonKubernetesRuntime
 internal import KeelsonMVCC
+internal import KeelsonManifests
 public import KeelsonMember
 public import KeelsonPrimitives
 internal import KeelsonSerialization

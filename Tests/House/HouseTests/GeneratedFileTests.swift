@@ -5,7 +5,10 @@ import Testing
 struct GeneratedFileTests {
   @Test(
     "match their inputs",
-    arguments: ["generate-schema", "generate-views", "generate-default-roles", "generate-protocol"])
+    arguments: [
+      "generate-schema", "generate-views", "generate-default-roles", "generate-protocol",
+      "generate-additions",
+    ])
   func current(generator: String) throws {
     let errors = Pipe()
     let process = Process()

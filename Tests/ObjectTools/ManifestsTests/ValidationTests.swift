@@ -38,9 +38,9 @@ struct ValidationTests {
       "spec: {containers: [{name: c, image: i}], volumes: [{name: v, emptyDir: {mode: 448}}]}")
     var options = ValidationOptions()
     #expect(try await validating(text, options: options).errors == [])
-    options.release = .v1dot36
+    options.release = try #require(TargetRelease(version: "1.36"))
     let errors = try await validating(text, options: options).errors
-    #expect(errors.map { $0.message.contains("unknown field in Kubernetes 1.36") } == [true])
+    #expect(errors.map { $0.message.contains("the first release with it is 1.37") } == [true])
   }
 
   @Test("applies policies and their parameters, wherever they are", arguments: [false, true])

@@ -26,6 +26,17 @@ struct ManifestWorkflowTests {
     try await runSeeded("repositories_model", seed: seed)
   }
 
+  @Test("validate fails where Flux or Argo CD would")
+  func deployments() async throws { try await runPythonTests("manifests/deployments") }
+
+  @Test("validate expands ApplicationSets")
+  func applicationSets() async throws { try await runPythonTests("manifests/application_sets") }
+
+  @Test(
+    "validate agrees with flux build and a dry run at kube-apiserver",
+    arguments: TestSettings.seeds(1, long: 3))
+  func fluxOracle(seed: UInt64) async throws { try await runSeeded("flux_oracle", seed: seed) }
+
   @Test("members follow a folder")
   func folder() async throws { try await runPythonTests("manifests/folder") }
 

@@ -18,12 +18,16 @@ struct ArgoPart {
   var applications: Set<ByteString> = []
   var sources: [Source] = []
   var namespaces: [ManagedNamespace] = []
+  /// Nil if its references are not checked.
+  var contents: ClusterContents?
 
   /// Adds the clusters that the parts of one destination form.
-  static func publish(_ parts: [ArgoPart], to repository: Repository) {
+  static func publish(_ parts: [ArgoPart], in reader: RepositoryReader) {
+    let repository = reader.result
     let groups = parts.count > 1 ? joined(parts) : parts
     for (index, group) in groups.enumerated() {
       repository.add(group.manifests, creating: group.namespaces)
+      group.contents?.check(in: reader)
 
       // Only two Applications of one name prove that there are two clusters.
       let other = groups.indices.first {
@@ -64,8 +68,13 @@ struct ArgoPart {
       together.flatMap(\.manifests.files), name: "\(together[0].manifests.name) and \(others)",
       isDeclared: true)
     let applications = Set(together.flatMap(\.applications))
+    let known = together.compactMap(\.contents)
+    let contents = ClusterContents(
+      items: known.flatMap(\.items), roots: known.flatMap(\.roots),
+      isRemote: known.contains(where: \.isRemote))
     let whole = ArgoPart(
-      manifests: manifests, applications: applications, namespaces: together.flatMap(\.namespaces))
+      manifests: manifests, applications: applications, namespaces: together.flatMap(\.namespaces),
+      contents: contents)
     return [whole] + separate
   }
 

@@ -7,13 +7,28 @@ struct ClusterReader {
   typealias Failure = ManifestSearch.Failure
   private typealias Item = RepositoryReader.Item
 
+  /// Why the first files are read on their own.
+  enum Role {
+    /// A user or an installer applies them.
+    case root
+    /// They seem to be forgotten, or to be left over from orders that were not reached.
+    case fragment
+    /// They lie among the orders that a Flux Kustomization applies, and rely on its patches.
+    case switchedOff
+  }
+
   private let reader: RepositoryReader
   private let entry: String
+  private let role: Role
+  /// The number of gaps before this cluster was read.
+  private let earlierGaps: Int
 
   /// - Parameter entry: the folder in which the cluster's files begin.
-  init(_ reader: RepositoryReader, at entry: String) {
+  init(_ reader: RepositoryReader, at entry: String, as role: Role = .root) {
     self.reader = reader
     self.entry = entry
+    self.role = role
+    earlierGaps = reader.result.gapCount
   }
 
   /// Reads a cluster whose first Kustomization applies its own file.
@@ -21,7 +36,7 @@ struct ClusterReader {
     let origin = sync.object.origin
     let start = reader.checkpoint
     let first = Item(object: sync.object, isSelected: reader.selected.contains(origin))
-    let walk = try settledWalk(from: [first], isDeclared: true)
+    let walk = try settledWalk(from: [first])
 
     // If a patch has moved its path away from its own file, that file is applied by hand.
     if !reader.consumed.contains(origin), let holder = reader.index.top(including: origin) {
@@ -32,7 +47,6 @@ struct ClusterReader {
   }
 
   /// - Parameter neighbour: the Kustomization that applies the files around these, but not them.
-  ///   They are probably switched off, and rely on its patches.
   func read(_ files: [String], asPartOf neighbour: Sync?) throws(Failure) {
     var firstItems: [Item] = []
     let patches = neighbour?.spec.list("patches").filter { $0["target"] != nil } ?? []
@@ -45,9 +59,12 @@ struct ClusterReader {
         root = Kustomization(path: file, folder: Paths.parent(of: file), content: patched)
       }
       let found = if let root { try reader.render(root) } else { reader.objects(in: file) }
-      firstItems += found.compactMap { reader.substituted($0, reader.looseVariables) }
+      firstItems += found.map { reader.substituted($0, reader.looseVariables) }
     }
-    let walk = try settledWalk(from: firstItems, isDeclared: neighbour == nil)
+    let walk = try settledWalk(from: firstItems)
+    if role == .root {
+      reader.appliedPaths.formUnion(files.flatMap { reader.index.parts(of: $0).all })
+    }
     publish(walk, firstItems: firstItems)
   }
 
@@ -57,7 +74,7 @@ struct ClusterReader {
     let root = reader.index.kustomization(at: file)
     if root?.isComponent == true { return }
     let found = if let root { try reader.render(root) } else { reader.objects(in: file) }
-    let namespaces = found.compactMap { reader.substituted($0, reader.looseVariables) }
+    let namespaces = found.map { reader.substituted($0, reader.looseVariables) }.rendered
       .compactMap(ManagedNamespace.init(of:))
     reader.restore(start)
     let byDestination = Dictionary(grouping: namespaces) { $0.application.destination ?? "" }
@@ -83,11 +100,11 @@ struct ClusterReader {
   }
 
   /// Starts again whenever one of the first orders turns out to be applied in another form.
-  private func settledWalk(from items: [Item], isDeclared: Bool) throws(Failure) -> ClusterWalk {
+  private func settledWalk(from items: [Item]) throws(Failure) -> ClusterWalk {
     let start = reader.checkpoint
     var first = FirstObjects(items)
     while true {
-      let walk = ClusterWalk(reader, at: entry, from: first, isDeclared: isDeclared)
+      let walk = ClusterWalk(reader, at: entry, from: first, role: role)
       try walk.run()
       guard let revised = walk.first.revised else { return walk }
       reader.restore(start)
@@ -132,13 +149,13 @@ struct ClusterReader {
       reader.noteUnfollowed(step.sync.object.origin)
     }
 
+    if role == .root { reader.appliedPaths.formUnion(walk.appliedPaths) }
+
     var items = walk.items
     // Orders that all point to other repositories say nothing about the files around them.
     let isDeclared = walk.isDeclared && !items.isEmpty
     if items.isEmpty, firstItems.allSatisfy({ $0.object.renderer == nil }) {
-      result.looseFiles += firstItems.filter(\.isSelected).map {
-        result.file(for: $0.object, isSelected: true)
-      }
+      result.looseFiles += result.files(for: firstItems.filter(\.isSelected))
       reader.filesOfNoCluster.formUnion(firstItems.map(\.object.origin))
       addParts(creating: walk.namespaces, isDeclared: walk.isDeclared)
       return
@@ -154,17 +171,42 @@ struct ClusterReader {
       .map { ArgoPart.Source(path: $0, defaultNamespace: "") }
 
     for (destination, items) in items.sorted(by: { $0.key < $1.key }) {
-      let files = items.map { result.file(for: $0.object, isSelected: $0.isSelected) }
+      let files = result.files(for: items)
+      let contents = role == .root && isDeclared ? contents(items, at: destination, walk) : nil
       let manifests = ClusterManifests(files, name: name(for: destination), isDeclared: isDeclared)
       let namespaces = walk.namespaces[destination] ?? []
       if isDeclared, !walk.usesFlux, var part = argoParts[destination] {
         part.manifests = manifests
         part.namespaces = namespaces
+        part.contents = contents
         reader.argoParts[destination, default: []].append(part)
       } else {
         result.add(manifests, creating: namespaces)
+        contents?.check(in: reader)
       }
     }
+  }
+
+  private func contents(_ items: [Item], at destination: ByteString, _ walk: ClusterWalk)
+    -> ClusterContents
+  {
+    guard destination.isEmpty else { return ClusterContents(items: items, isRemote: true) }
+    let roots = walk.first.items.flatMap { Sync.all(in: $0.object) }
+    let hasGaps = reader.result.gapCount > earlierGaps || !walk.unresolved.isEmpty
+    let isComplete = !hasGaps && roots.allSatisfy(\.hasBootstrapSource)
+
+    // Flux may apply the first folder too, from a source that an installer has created.
+    for item in items where item.order == nil && item.isSelected {
+      guard Sync.all(in: item.object).contains(where: { $0.isFlux && $0.namespace.isEmpty }) else {
+        continue
+      }
+      let message: ByteString =
+        "it has no namespace, so Flux cannot apply it, and kubectl would choose one"
+      reader.result.warn(about: item.object, at: "metadata", message)
+    }
+    let appliesItself = roots.allSatisfy { walk.appliedPaths.contains($0.object.origin) }
+    return ClusterContents(
+      items: items, roots: roots, isComplete: isComplete, appliesItself: appliesItself)
   }
 }
 

@@ -13,7 +13,7 @@ struct ClusterSources {
   /// The sources whose folders were found in this repository, with their revisions.
   private(set) var local: Set<ByteString> = []
   /// The variables that some Kustomization takes from a ConfigMap or a Secret.
-  private var shared: [ByteString: Substitution.Variable] = [:]
+  private var shared: [ByteString: ObjectName] = [:]
 
   private static func key(of object: Value) -> ByteString {
     let namespace = object.string("metadata", "namespace")
@@ -30,6 +30,16 @@ struct ClusterSources {
     let object = item.object.value
     let kind = object.string("kind")
     let namespace = object.string("metadata", "namespace")
+    if let secret = GeneratedSecret(for: object), let keys = secret.keys {
+      var standIn = item
+      standIn.isOutline = false
+      standIn.object.value = Self.secret(secret.name, withEncrypted: keys)
+      add(standIn, isSubstituted: isSubstituted)
+    }
+
+    // An outline has no values.
+    if item.isOutline { return }
+
     switch kind {
     case "ConfigMap", "Secret", "GitRepository":
       let key = Self.key(of: object)
@@ -49,7 +59,24 @@ struct ClusterSources {
     }
   }
 
+  private static func secret(_ name: ObjectName, withEncrypted keys: [ByteString]) -> Value {
+    let metadata: Value.Object = ["name": .string(name.name), "namespace": .string(name.namespace)]
+    let data = keys.reduce(Value.emptyObject) { $0.with($1, "ENC[]") }
+    return .object([
+      "apiVersion": "v1", "kind": "Secret", "metadata": .object(metadata), "stringData": data,
+    ])
+  }
+
   // MARK: Repositories
+
+  /// Returns the `ignore` of an order's GitRepository. `flux bootstrap` puts both into one file.
+  func ignorePatterns(of sync: Sync) -> ByteString {
+    guard sync.isFlux else { return "" }
+    if let source = objects[sync.source] { return source.string("spec", "ignore") }
+    guard sync.hasBootstrapSource, sync.name == "flux-system" else { return "" }
+    let neighbours = PathFile(path: sync.object.origin).objects.map(\.value)
+    return neighbours.first { Self.key(of: $0) == sync.source }?.string("spec", "ignore") ?? ""
+  }
 
   mutating func noteLocal(_ sync: Sync) { local.insert(sync.revision) }
 
@@ -95,7 +122,9 @@ struct ClusterSources {
     sync.variableKeys.contains(where: selected.contains)
   }
 
-  mutating func variables(of sync: Sync, given: [ByteString: ByteString]) -> Variables {
+  mutating func variables(of sync: Sync, given: [ByteString: ByteString], _ settings: ToolSettings)
+    -> Variables
+  {
     var variables = Variables()
     for key in sync.variableKeys {
       guard var object = objects[key] else { continue }
@@ -105,15 +134,23 @@ struct ClusterSources {
         object = (try? hiding.substituted(in: object, VariableMarkers())) ?? object
       }
       variables.add(dataOf: object)
+      for name in variables.values.keys where shared[name] == nil {
+        shared[name] = ObjectName(of: object)
+      }
     }
-    shared.merge(variables.values.mapValues { _ in .uncertain }) { first, _ in first }
     variables.add(sync.spec[path: "postBuild", "substitute"])
+    variables.invalidNames = variables.values.keys
+      .filter { !Variables.isValidName($0) }.sorted()
+    variables.unusedSources = shared
 
-    // Flux substitutes nothing without a variable, and otherwise takes an undefined one as empty.
-    variables.isStrict = !variables.values.isEmpty || !hasVariables(of: sync)
-    if variables.isStrict { variables.others = hasVariables(of: sync) ? .known("") : .uncertain }
-    // Some clusters have a webhook that gives their settings to every Kustomization.
-    variables.values.merge(shared) { own, _ in own }
+    // Flux substitutes nothing without a variable, unless it is told to.
+    let isForced = sync.spec[path: "postBuild", "substituteStrategy"] == "Always"
+    variables.isStrict = !variables.values.isEmpty || !hasVariables(of: sync) || isForced
+    if !hasVariables(of: sync) || sync.isFlux && settings.mayAddVariables {
+      variables.others = .uncertain
+    } else if variables.isStrict {
+      variables.others = settings.hasStrictVariables ? .undefined : .known("")
+    }
     variables.supply(given)
     return variables
   }

@@ -16,6 +16,8 @@ final class ClusterWalk {
     var ancestors: [Sync] = []
     /// The cluster that has the last of the ancestors.
     var parentCluster: ByteString = ""
+    /// Whether the order comes from an outline, so that its objects are only outlined too.
+    var isOutline = false
 
     var destination: ByteString { sync.destination ?? cluster }
 
@@ -36,7 +38,7 @@ final class ClusterWalk {
     var templates: Set<ByteString>
   }
 
-  let isDeclared: Bool
+  let role: ClusterReader.Role
   private(set) var first: FirstObjects
   /// The objects by the cluster that they go to.
   private(set) var items: [ByteString: [Item]] = [:]
@@ -47,17 +49,28 @@ final class ClusterWalk {
   /// The orders whose folders were not found.
   private(set) var unresolved: [Step] = []
   private(set) var usesFlux = false
+  /// The files that the orders apply, and the folders that a chart or a plugin builds for them.
+  private(set) var appliedPaths: Set<String> = []
 
   private let reader: RepositoryReader
   private let entry: String
   private var pending: [Step] = []
   private var seen: [ByteString: Step] = [:]
 
-  init(_ reader: RepositoryReader, at entry: String, from first: FirstObjects, isDeclared: Bool) {
+  init(
+    _ reader: RepositoryReader, at entry: String, from first: FirstObjects, role: ClusterReader.Role
+  ) {
     self.reader = reader
     self.entry = entry
     self.first = first
-    self.isDeclared = isDeclared
+    self.role = role
+  }
+
+  var isDeclared: Bool { role != .switchedOff }
+
+  /// Orders that nothing applies may rely on patches, so the rules of the tools are not checked.
+  private func rules(for sync: Sync, isSelected: Bool) -> BuildRules? {
+    role == .root ? BuildRules(sync: sync, isSelected: isSelected, reader: reader) : nil
   }
 
   /// Follows all orders, but stops early if the first ones have to be revised.
@@ -94,7 +107,7 @@ final class ClusterWalk {
   private func register(_ found: [Item], appliedBy parent: Step?) {
     let cluster = parent?.destination ?? ""
     let ancestors = parent.map { $0.ancestors + [$0.sync] } ?? []
-    for item in found {
+    for item in found.flatMap({ [$0] + generated(by: $0) }) {
       sources[cluster, default: ClusterSources()].add(item, isSubstituted: true)
       if let namespace = ManagedNamespace(of: item) {
         namespaces[namespace.application.destination ?? cluster, default: []].append(namespace)
@@ -102,16 +115,12 @@ final class ClusterWalk {
       for sync in Sync.all(in: item.object) {
         let step = Step(
           sync: sync, isSelected: item.isSelected, cluster: cluster, ancestors: ancestors,
-          parentCluster: parent?.cluster ?? "")
-        // An order may apply its own file, as the one of `flux bootstrap` does.
-        if ancestors.last?.title == sync.title, seen[step.identity] != nil { continue }
-        if let start = ancestors.firstIndex(where: { $0.title == sync.title }),
-          seen[step.identity] != nil
-        {
-          let cycle = (ancestors[start...] + [sync]).map(\.title).joined(separator: ", ")
-          fail(step, "these apply each other in a cycle: \(cycle)")
-        } else if let followed = seen[step.identity] {
-          guard followed.sync.effectiveSpec != sync.effectiveSpec else { continue }
+          parentCluster: parent?.cluster ?? "", isOutline: item.isOutline)
+        if let followed = seen[step.identity] {
+          // An order may apply its own file, as the one of `flux bootstrap` does, or that of an ancestor.
+          if ancestors.contains(where: { $0.title == sync.title }) { continue }
+          let areComparable = !followed.isOutline && !step.isOutline
+          guard areComparable, followed.sync.effectiveSpec != sync.effectiveSpec else { continue }
           let omission = Omission(.otherSource, "a second form of \(sync.title)")
           reader.skip(sync.object.origin, omission, isSelected: step.isSelected)
         } else {
@@ -120,6 +129,23 @@ final class ClusterWalk {
         }
       }
     }
+  }
+
+  /// Returns the Applications of an ApplicationSet.
+  private func generated(by item: Item) -> [Item] {
+    guard !item.isOutline, let set = ApplicationSet(item.object, in: reader.checkout) else {
+      return []
+    }
+    reader.result.generated[item.object.value] = set.applications
+    for omission in set.omissions {
+      reader.skip(item.object.origin, omission, isSelected: item.isSelected)
+    }
+
+    let isSelected = item.isSelected || set.parameterFiles.contains(where: reader.isInput)
+    for error in set.errors where isSelected && role == .root {
+      reader.result.reject(item.object, at: error.field, error.message)
+    }
+    return set.applications.map { Item(object: $0, isSelected: isSelected) }
   }
 
   private func fail(_ step: Step, _ message: ByteString) {
@@ -146,7 +172,7 @@ final class ClusterWalk {
     }
     return Build(
       step: step, folder: folder, items: found, hadSelectedVariables: hadSelectedVariables,
-      templates: Set(found.compactMap { ClusterSources.templateKey(of: $0.object.value) }))
+      templates: Set(found.rendered.compactMap { ClusterSources.templateKey(of: $0.object.value) }))
   }
 
   /// Variables may come from any other folder, so the builds that may supply some go first.
@@ -164,7 +190,7 @@ final class ClusterWalk {
         suppliers[[step.cluster, $0], default: index] != index
       }
       if !awaitsOther, visibleSources(for: step).hasVariables(of: step.sync) { return 0 }
-      let leadsOn = build.items.contains { !Sync.all(in: $0.object).isEmpty }
+      let leadsOn = build.items.contains { $0.object.leadsToOrders }
       if leadsOn { return awaitsOther ? 3 : 1 }
       if !build.templates.isEmpty { return awaitsOther ? 4 : 2 }
       return 5
@@ -190,12 +216,17 @@ final class ClusterWalk {
       return []
     }
 
+    let rules = rules(for: sync, isSelected: step.isSelected)
+    rules?.checkSource(in: folder)
+
     let name = Paths.relative(folder, to: reader.checkout.root)
     let prefersHelm = sync.spec["helm"] != nil || reader.index.kustomization(in: folder) == nil
     let hasPlugin = sync.spec["plugin"]?.object != nil
     let isChart =
       prefersHelm && !hasPlugin && !sync.isDirectory && Paths.isFile(folder + "/Chart.yaml")
     if !sync.isFlux, isChart || hasPlugin {
+      appliedPaths.insert(folder)
+      if isChart { reader.result.chartApplications.insert(sync.object.value) }
       let omission = Omission(isChart ? .chart : .generator, ByteString(name))
       let holdsInput = !isChart && reader.selected.contains { Paths.isWithin($0, folder) }
       if holdsInput || step.isSelected && !reader.isExcluded(folder) {
@@ -218,7 +249,9 @@ final class ClusterWalk {
     }
 
     let isSelected = step.isSelected || visibleSources(for: step).hasSelectedVariables(of: sync)
-    let root = reader.index.kustomization(for: sync, in: folder)
+    let patterns = visibleSources(for: step).ignorePatterns(of: sync)
+    let root = reader.index.kustomization(for: sync, in: folder, ignoring: patterns)
+    if !step.isOutline { rules?.checkFiles(of: root, ignoring: patterns) }
     if sync.isDirectory, let ignored = reader.index.kustomization(in: folder) {
       // Rendering it too would check the same files again, without their cluster.
       let taken = Set(reader.index.parts(of: root).all + [ignored.path])
@@ -227,19 +260,26 @@ final class ClusterWalk {
       }
     }
     noteSources(of: step, root)
-    return try reader.render(
-      root, isSelected: isSelected && !reader.isExcluded(folder), isForFlux: sync.isFlux)
+    if step.isOutline {
+      // After a failed build, the input among these files is still checked, on its own.
+      let files = reader.index.parts(of: root).all
+      if !files.contains(where: reader.isInput) { reader.consumed.formUnion(files) }
+      return reader.outline(of: root, for: sync)
+    }
+    return try reader.render(root, isSelected: isSelected && !reader.isExcluded(folder), for: sync)
   }
 
   private func noteSources(of step: Step, _ root: Kustomization) {
     let sync = step.sync
+    let parts = reader.index.parts(of: root)
+    appliedPaths.formUnion(parts.all)
     if sync.isFlux {
       usesFlux = true
       return
     }
     let destination = step.destination
     let namespace = root.content.string("namespace", or: sync.defaultNamespace?.string ?? "")
-    argoParts[destination, default: ArgoPart()].sources += reader.index.parts(of: root).resources
+    argoParts[destination, default: ArgoPart()].sources += parts.resources
       .map { ArgoPart.Source(path: $0, defaultNamespace: namespace) }
   }
 
@@ -249,17 +289,22 @@ final class ClusterWalk {
     var rendered = build.items
     // Variables from the input make these objects part of it, and may have been found only now.
     let wasSelected = step.isSelected || build.hadSelectedVariables
-    if !wasSelected, visibleSources(for: step).hasSelectedVariables(of: sync) {
+    let hasSelectedVariables = visibleSources(for: step).hasSelectedVariables(of: sync)
+    if !wasSelected, hasSelectedVariables {
       rendered = try render(step, in: build.folder)
     }
 
     var variables = sources[step.cluster, default: ClusterSources()]
-      .variables(of: sync, given: reader.result.options.variables)
+      .variables(of: sync, given: reader.result.options.variables, reader.toolSettings)
     // An order that nothing applies may lack variables that a patch would add.
     if !isDeclared, reader.index.usesPostBuild { variables.others = .uncertain }
 
-    var found = rendered.compactMap { reader.substituted($0, variables) }
+    let rules = rules(for: sync, isSelected: step.isSelected || hasSelectedVariables)
+    if !step.isOutline { rules?.check(variables) }
+    var found = rendered.map { reader.substituted($0, variables, reportingTo: rules) }
+    rules?.check(found)
     for index in found.indices {
+      if role == .root { found[index].order = sync }
       found[index].object.value = sync.completed(found[index].object.value)
       found[index].object.renderer = sync.object.origin
     }
@@ -268,7 +313,7 @@ final class ClusterWalk {
     for holder in [step.cluster, cluster] where !sync.isFlux {
       argoParts[holder, default: ArgoPart()].applications.insert(sync.title)
     }
-    if cluster.isEmpty { first.compare(with: found) }
+    if cluster.isEmpty { first.compare(with: found.rendered) }
     register(found, appliedBy: step)
 
     guard isDeclared, sync.isFlux else { return }
@@ -278,5 +323,11 @@ final class ClusterWalk {
         reader.appliers[folder] = sync
       }
     }
+  }
+}
+
+extension RenderedObject {
+  fileprivate var leadsToOrders: Bool {
+    value["kind"] == "ApplicationSet" || !Sync.all(in: self).isEmpty
   }
 }

@@ -18,10 +18,12 @@ final class FileIndex {
   let checkout: Checkout
   /// The files that no kustomization uses, and the kustomizations that no other one includes.
   private(set) var tops: [String] = []
-  /// The Kustomizations and Applications as they are written, by file.
+  /// The Kustomizations and Applications as they are written or generated, by file.
   private(set) var syncs: [String: [Sync]] = [:]
-  /// The ApplicationSets, and the ResourceSets of the Flux Operator. They are not expanded.
-  private(set) var sets: [(file: String, title: ByteString)] = []
+  /// The ApplicationSets that cannot be expanded, and the ResourceSets of the Flux Operator.
+  private(set) var sets: [(file: String, omission: Omission)] = []
+  /// The files with an ApplicationSet that Argo CD would fail to expand.
+  private(set) var invalidSets: Set<String> = []
   /// The files that may hold a CRD.
   private(set) var crdFiles: Set<String> = []
   /// The files that may hold rules of admission.
@@ -33,8 +35,12 @@ final class FileIndex {
   /// The files that an Application leaves out because of a directive in them.
   private(set) var skippedByArgo: Set<String> = []
   private(set) var usesPostBuild = false
+  private(set) var toolSettings = ToolSettings()
   /// Whether a policy may have parameters, which can be objects of any kind.
-  private var hasParameters = false
+  var hasParameters = false
+  /// The names of the ConfigMaps and Secrets that may hold variables.
+  private var variableSources: Set<ByteString> = []
+  private var reducedObjects: [String: [Value]] = [:]
   private var kustomizations: [String: Kustomization?] = [:]
   private var references: [String: [(path: String, role: Kustomization.Role)]] = [:]
 
@@ -74,18 +80,55 @@ final class FileIndex {
       hasParameters = hasParameters || text.contains("paramKind")
     }
 
+    toolSettings.read(text)
+    if text.contains("substituteFrom") { addVariableSources(in: PathFile(path: file), depth: 1) }
+
     guard Sync.keywords.contains(where: { text.contains(ByteString($0.description)) }),
       chart(of: file) == nil
     else { return }
     usesPostBuild = usesPostBuild || text.contains("postBuild")
     PathFile(path: file).forEachObject(mentioning: Sync.keywords) { node in
-      if let kind = node["kind"]?.string, kind == "ApplicationSet" || kind == "ResourceSet" {
-        sets.append((file, "\(kind) \(node.value.string("metadata", "name"))"))
+      let object = RenderedObject(node.value, from: file)
+      if object.value["kind"] == "ResourceSet" {
+        let name = object.value.string("metadata", "name")
+        sets.append((file, Omission(.otherSource, "those of ResourceSet \(name)")))
       }
-      for sync in Sync.all(in: RenderedObject(node.value, from: file)) {
+      let set = ApplicationSet(object, in: checkout)
+      sets += (set?.omissions ?? []).map { (file, $0) }
+      if set?.errors.isEmpty == false { invalidSets.insert(file) }
+      for sync in ([object] + (set?.applications ?? [])).flatMap(Sync.all(in:)) {
         syncs[file, default: []].append(sync)
       }
     }
+  }
+
+  /// A patch may add `substituteFrom` too, and is a string within its file.
+  private func addVariableSources(in file: any ManifestFile, depth: Int) {
+    var pending = file.objects
+    while let node = pending.popLast() {
+      let kind = node["kind"]?.string
+      if kind == "ConfigMap" || kind == "Secret", let name = node["name"]?.string {
+        variableSources.insert(name)
+      }
+      if let text = node.string, text.contains("substituteFrom"), depth < 4 {
+        addVariableSources(in: LoadedFile(name: "", bytes: Bytes(text.utf8)), depth: depth + 1)
+      }
+      pending += node.elements ?? node.members?.map(\.node) ?? []
+    }
+  }
+
+  /// Returns a file that has a Flux Kustomization of this name, in any namespace.
+  func file(withOrderNamed name: ByteString) -> String? {
+    syncs.filter { $0.value.contains { $0.isFlux && $0.name == name } }.keys.min()
+  }
+
+  /// Returns the objects of a file for an `Outline`.
+  func reducedObjects(in file: String) -> [Value] {
+    if let known = reducedObjects[file] { return known }
+    let objects = Paths.isFile(file) ? PathFile(path: file).objects : []
+    let reduced = objects.map { Outline.reduced($0.value) }
+    reducedObjects[file] = reduced
+    return reduced
   }
 
   // MARK: Kustomizations
@@ -96,6 +139,8 @@ final class FileIndex {
     kustomizations[folder] = .some(found)
     return found
   }
+
+  var allKustomizations: [Kustomization] { kustomizations.values.compactMap(\.self) }
 
   /// Returns nil unless the file is a kustomization.
   func kustomization(at file: String) -> Kustomization? {
@@ -149,34 +194,34 @@ final class FileIndex {
     }
   }
 
-  /// Whether the objects of these files can change how others are rendered or judged.
-  func affectsOthers(_ parts: Parts, isExcluded: (String) -> Bool) -> Bool {
-    let kinds: Set<ByteString> = [
-      "Application", "ArtifactGenerator", "ConfigMap", "CustomResourceDefinition", "GitRepository",
-      "Kustomization", "LimitRange", "Namespace", "PriorityClass", "RuntimeClass", "Secret",
-    ]
-    let generates = parts.settings.compactMap(kustomization(at:)).contains {
-      $0.content.object?.members.contains { $0.name.lowercased().contains("generator") } == true
-    }
-    if generates || hasParameters || !policyFiles.isDisjoint(with: parts.resources) { return true }
-    return parts.resources.contains { file in
-      PathFile(path: file).objects.contains { object in
-        let kind = object["kind"]?.string ?? ""
-        // `policyFiles` lacks the files that the search skips, such as hidden ones.
-        return kinds.contains(kind) || kind.contains("AdmissionPolicy") && !isExcluded(file)
+  /// Whether some Kustomization may take variables from an object.
+  func mayHoldVariables(_ object: ObjectName) -> Bool {
+    /// Whether a name could be another one once its variables have values.
+    func mayBecome(_ template: ByteString, _ name: ByteString) -> Bool {
+      let parts = template.split(separator: "${", omittingEmptySubsequences: false)
+      guard let first = parts.first, let last = parts.dropFirst().last else {
+        return template == name
       }
+      let ending = last.split(separator: "}", omittingEmptySubsequences: false).last
+      return name.hasPrefix(ByteString(first)) && name.hasSuffix(ending.map(ByteString.init) ?? "")
     }
+    guard object.kind == "ConfigMap" || object.kind == "Secret" else { return false }
+    return variableSources.contains { mayBecome($0, object.name) || mayBecome(object.name, $0) }
   }
 
   /// Returns the kustomization that Flux or Argo CD builds for a folder.
-  func kustomization(for sync: Sync, in folder: String) -> Kustomization {
+  /// - Parameter patterns: the `ignore` of Flux's GitRepository.
+  func kustomization(for sync: Sync, in folder: String, ignoring patterns: ByteString = "")
+    -> Kustomization
+  {
     if !sync.isDirectory, let own = kustomization(in: folder) { return sync.edited(own) }
     var resources: [Value] = []
+    var otherFiles: [String] = []
     var pending = [""]
     while let prefix = pending.popLast() {
       let names = Directory.names(in: "\(folder)/\(prefix)") ?? []
-      let ignored =
-        sync.isFlux ? SourceIgnore(in: String("\(folder)/\(prefix)".dropLast()), checkout) : nil
+      let parent = String("\(folder)/\(prefix)".dropLast())
+      let ignored = sync.isFlux ? SourceIgnore(in: parent, checkout, adding: patterns) : nil
       for entry in names.sorted().filter({ $0 != ".git" }).map({ prefix + $0 }) {
         let path = "\(folder)/\(entry)"
         let isFolder = Paths.isFolder(path)
@@ -185,14 +230,20 @@ final class FileIndex {
           if Paths.canonical(path) == path { pending.append(entry + "/") }
         } else if !sync.isFlux, Self.hasSkipDirective(path) {
           skippedByArgo.insert(path)
+        } else if ignored?.contains(isFolder ? kustomization(in: path)?.path ?? path : path) == true
+        {
+          continue
         } else if isFolder || entry.hasSuffix(".jsonnet") || omission(of: path) == nil {
-          let file = isFolder ? kustomization(in: path)?.path ?? path : path
-          if ignored?.contains(file) != true { resources.append(.string(ByteString(entry))) }
+          resources.append(.string(ByteString(entry)))
+        } else {
+          otherFiles.append(path)
         }
       }
     }
     let content = Value.object(["resources": .array(resources)])
-    return sync.edited(Kustomization(path: sync.object.origin, folder: folder, content: content))
+    return sync.edited(
+      Kustomization(
+        path: sync.object.origin, folder: folder, content: content, otherFiles: otherFiles))
   }
 
   // MARK: Other tools

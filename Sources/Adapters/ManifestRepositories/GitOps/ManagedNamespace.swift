@@ -10,7 +10,7 @@ struct ManagedNamespace {
 
   init?(of item: RepositoryReader.Item) {
     let value = item.object.value
-    guard value["kind"] == "Application", value.string("apiVersion").hasPrefix("argoproj.io/"),
+    guard Sync.isApplication(value),
       let policy = value[path: "spec", "syncPolicy"],
       policy.list("syncOptions").contains("CreateNamespace=true"),
       let metadata = policy["managedNamespaceMetadata"], metadata.object != nil
@@ -20,7 +20,7 @@ struct ManagedNamespace {
 
     let namespace = Value.object(["apiVersion": "v1", "kind": "Namespace"])
       .with("metadata", metadata.with("name", .string(name)))
-    application = Sync(object: item.object, isFlux: false, spec: .null)
+    application = Sync(application: item.object)
     object = RenderedObject(namespace, from: item.object.origin)
     isSelected = item.isSelected
   }

@@ -95,7 +95,7 @@ extension Repository {
             it was checked apart from \(other), which sets the Pod Security level of the \
             namespace \(revealed(name)); if they share a cluster, name the Namespace with --with
             """
-          warnings.append(ManifestError(file: cluster.name, position: nil, message: message))
+          warnings.append(ManifestError(about: cluster.name, message: message))
         }
       }
     }

@@ -12,6 +12,11 @@ package final class Repository {
     /// The values of variables that the repository lacks.
     package var variables: [ByteString: ByteString] = [:]
     package var fetchesRemoteBases = false
+    /// Whether the files that no cluster applies are skipped.
+    package var isLimitedToApplied = false
+    package var toolSettings = ToolSettings()
+    /// Whether a policy from elsewhere has parameters, which any object of the repository may be.
+    package var hasPolicyParameters = false
 
     package init() {}
   }
@@ -21,6 +26,13 @@ package final class Repository {
   package private(set) var contextFiles: Set<ByteString> = []
   /// What could not be rendered.
   package private(set) var errors: [ManifestError] = []
+  /// Why Flux or Argo CD would fail, although the objects could be rendered.
+  private(set) var rejections: [(error: ManifestError, object: RenderedObject?)] = []
+  package internal(set) var missingObjects: [MissingObject] = []
+  /// The tools that apply the files in `clusters`, by the names of these.
+  package private(set) var appliers: [ByteString: Applier] = [:]
+  /// The names of the source files in the input that no cluster applies.
+  package internal(set) var unappliedFiles: Set<ByteString> = []
   package private(set) var skipped: [ManifestError] = []
   /// What could not be read around the input. It may hold rules and variables for the input.
   package private(set) var unread: [ManifestError] = []
@@ -37,10 +49,19 @@ package final class Repository {
   var unfollowed: Set<String> = []
   /// The files that have a part in the objects of the input, or are listed as skipped.
   var accounted: Set<String> = []
+  /// The Applications of each ApplicationSet, in the form in which a cluster has it.
+  var generated: [Value: [RenderedObject]] = [:]
+  /// The Applications whose path leads to a chart.
+  var chartApplications: Set<Value> = []
+  /// Counts each time that objects are left out, even if the reason has been reported before.
+  var gapCount = 0
+  /// The input that has no file, by name.
+  private var streams: [ByteString: any ManifestFile] = [:]
+  private var streamTitles: [ByteString: DocumentTitles] = [:]
   /// The paths as the user knows them, by canonical path.
   private var names: [String: String] = [:]
   /// The objects that are not files on the disk, by the names of their files in `clusters`.
-  private var rendered: [ByteString: RenderedObject] = [:]
+  private(set) var rendered: [ByteString: RenderedObject] = [:]
   private var warnings: [ManifestError] = []
   private var reported: Set<ManifestError> = []
   package private(set) var unknownVariables: Set<ByteString> = []
@@ -94,6 +115,7 @@ package final class Repository {
 
     for selection in selections { try RepositoryReader(selection, into: self).read() }
     looseFiles += others
+    for file in others { streams[file.name] = file }
     let hasFolders = selections.contains { !$0.folders.isEmpty }
     let hasLooseInput = looseFiles.contains { !contextFiles.contains($0.name) }
     expectsObjects = hasFolders || hasLooseInput
@@ -152,11 +174,23 @@ package final class Repository {
   func add(_ cluster: ClusterManifests) { clusters.append(cluster) }
 
   func warn(about cluster: ClusterManifests, _ message: ByteString) {
-    warnings.append(ManifestError(file: cluster.name, position: nil, message: message))
+    warnings.append(ManifestError(about: cluster.name, message: message))
   }
 
   func warn(aboutFile path: String, _ message: ByteString) {
-    warnings.append(ManifestError(file: name(of: path), position: nil, message: message))
+    warnings.append(ManifestError(file: name(of: path), position: .start, message: message))
+  }
+
+  func warn(about object: RenderedObject, at field: ByteString, _ message: ByteString) {
+    warnings.append(error(in: object, at: field, message))
+  }
+
+  func files(for items: [RepositoryReader.Item]) -> [any ManifestFile] {
+    items.rendered.map { item in
+      let file = file(for: item.object, isSelected: item.isSelected)
+      appliers[file.name] = item.order?.applier
+      return file
+    }
   }
 
   func file(at path: String, isSelected: Bool) -> any ManifestFile {
@@ -185,22 +219,48 @@ package final class Repository {
   }
 
   func fail(_ path: String, at position: Position = .start, _ message: ByteString) {
+    gapCount += 1
     let error = ManifestError(file: name(of: path), position: position, message: revealed(message))
     if reported.insert(error).inserted { errors.append(error) }
   }
 
-  func fail(_ object: RenderedObject, _ message: ByteString) {
-    let source = object.source(of: .start, read: documents)
+  func fail(_ object: RenderedObject, at field: ByteString = "", _ message: ByteString) {
+    let source = object.source(ofField: field, read: documents)
     fail(source.file, at: source.position, message)
   }
 
+  func reject(_ path: String, at position: Position, _ message: ByteString) {
+    let error = ManifestError(file: name(of: path), position: position, message: revealed(message))
+    if reported.insert(error).inserted { rejections.append((error, nil)) }
+  }
+
+  func reject(_ object: RenderedObject, at field: ByteString, _ message: ByteString) {
+    let error = error(in: object, at: field, message)
+    if reported.insert(error).inserted { rejections.append((error, object)) }
+  }
+
+  /// Returns a message at the source of a field.
+  func error(in object: RenderedObject, at field: ByteString, _ message: ByteString)
+    -> ManifestError
+  {
+    let source = object.source(ofField: field, read: documents)
+    return ManifestError(
+      file: name(of: source.file), position: source.position, message: revealed(message))
+  }
+
+  func applications(of object: RenderedObject) -> [RenderedObject] {
+    object.value["kind"] == "ApplicationSet" ? generated[object.value] ?? [] : []
+  }
+
   func noteUnread(_ path: String, _ reason: ByteString) {
+    gapCount += 1
     let message = revealed("the input was checked without its rules and variables: \(reason)")
     let warning = ManifestError(file: name(of: path), position: nil, message: message)
     if reported.insert(warning).inserted { unread.append(warning) }
   }
 
   func skip(_ path: String, _ omission: Omission) {
+    gapCount += 1
     accounted.insert(path)
     let subject = revealed(omission.subject)
     var notice = ManifestError(
@@ -209,15 +269,16 @@ package final class Repository {
     if reported.insert(notice).inserted { skipped.append(notice) }
   }
 
-  typealias MessageCounts = (errors: Int, skipped: Int, unread: Int)
+  typealias MessageCounts = (errors: Int, rejections: Int, skipped: Int, unread: Int)
 
-  var messageCounts: MessageCounts { (errors.count, skipped.count, unread.count) }
+  var messageCounts: MessageCounts { (errors.count, rejections.count, skipped.count, unread.count) }
 
   func discardMessages(after counts: MessageCounts) {
     errors.removeSubrange(counts.errors...)
+    rejections.removeSubrange(counts.rejections...)
     skipped.removeSubrange(counts.skipped...)
     unread.removeSubrange(counts.unread...)
-    reported = Set(errors + skipped + unread)
+    reported = Set(errors + rejections.map(\.error) + skipped + unread)
   }
 
   private func documents(in path: String) -> [SourceNode] {
@@ -235,11 +296,23 @@ package final class Repository {
     cluster.files.filter { !contextFiles.contains($0.name) }
   }
 
+  /// Whether all the input in a part comes from files that no cluster applies.
+  package func isUnapplied(_ part: ClusterManifests) -> Bool {
+    input(of: part).allSatisfy { file in
+      unappliedFiles.contains(rendered[file.name].map { name(of: $0.origin) } ?? file.name)
+    }
+  }
+
   /// Returns a text with the names of unknown variables in place of their markers.
   package func revealed(_ text: ByteString) -> ByteString { markers.revealed(in: text) }
 
   /// Points a message about a file in `clusters` to its source.
   package func traced(_ message: ManifestError) -> ManifestError {
+    if let stream = streams[message.file], !message.message.isEmpty {
+      let titles = streamTitles[stream.name] ?? DocumentTitles(of: stream)
+      streamTitles[stream.name] = titles
+      return titles.naming(message)
+    }
     guard let object = rendered[message.file] else { return message }
     let source = object.source(of: message.position ?? .start, read: documents)
     var message = message
@@ -252,7 +325,13 @@ package final class Repository {
 
   /// Adds what was skipped or could not be rendered, and points messages to the source files.
   package func complete(_ findings: inout ManifestValidation.Findings) {
-    findings.errors = findings.errors.map(traced) + errors
+    countRejections(in: &findings)
+    findings.errors = findings.errors.map(traced) + errors + rejections.map(\.error)
+    findings.charts = clusters.flatMap(charts).map { chart in
+      var notice = ManifestError(about: chart.title, message: "its chart was not rendered")
+      notice.omission = Omission(.unrenderedChart, chart.kind)
+      return notice
+    }
     findings.warnings = findings.warnings.map(traced) + warnings + unread + unappliedPodSecurity()
     findings.skipped = findings.skipped.map(traced) + skipped
     for (index, valid) in findings.valid.enumerated() {
@@ -262,8 +341,49 @@ package final class Repository {
     }
     findings.summary.skipped += skipped.count
     findings.summary.failed += errors.count
-    findings.renderFailures = errors.count
+    findings.renderFailures += errors.count
     findings.unknownVariables = unknownVariables.sorted()
+  }
+
+  /// An object that Flux or Argo CD would refuse does not count as valid.
+  private func countRejections(in findings: inout ManifestValidation.Findings) {
+    if rejections.isEmpty { return }
+    func identity(_ object: RenderedObject) -> [ByteString] {
+      [
+        ByteString(object.origin), object.value.string("kind"),
+        object.value.string("metadata", "name"),
+      ]
+    }
+    let rejected = Set(rejections.compactMap(\.object).map(identity))
+    func rejectedObject(_ file: ByteString) -> [ByteString]? {
+      rendered[file].map(identity).flatMap { rejected.contains($0) ? $0 : nil }
+    }
+
+    let valid = findings.valid.compactMap { rejectedObject($0.file) }
+    findings.valid.removeAll { rejectedObject($0.file) != nil }
+    findings.summary.created -= valid.count
+
+    let counted = Set(
+      valid + findings.errors.filter { $0.omission == nil }.compactMap { rejectedObject($0.file) })
+    let others = rejections.count { $0.object.map { !counted.contains(identity($0)) } ?? true }
+    findings.summary.failed += valid.count + others
+    findings.renderFailures += others
+  }
+
+  /// Returns the charts that the input installs in a cluster.
+  package func charts(in cluster: ClusterManifests) -> [UnrenderedChart] {
+    input(of: cluster).flatMap { file in
+      var objects: [Value] = []
+      if let object = rendered[file.name] {
+        objects = ([object] + applications(of: object)).map(\.value)
+      } else {
+        file.forEachObject(mentioning: ["HelmRelease", "Application"]) { objects.append($0.value) }
+      }
+      return objects.compactMap {
+        UnrenderedChart(
+          $0, hasChartFolder: Sync.isApplication($0) && chartApplications.contains($0))
+      }
+    }
   }
 
   /// Calls `body` for each object of the input, with the files that hold it and render it.

@@ -3,10 +3,18 @@ internal import KeelsonManifests
 internal import KeelsonPrimitives
 
 extension RepositoryReader {
+  private typealias Attempt = (
+    build: KustomizeBuild, outcome: Result<[RenderedObject], KustomizeBuild.Problem>
+  )
+
   struct Item {
     var object: RenderedObject
     /// Whether a file of the input has a part in it.
     var isSelected: Bool
+    /// Whether it comes from an `Outline`, and so only tells that the object exists.
+    var isOutline = false
+    /// What applies it, if that is known.
+    var order: Sync?
 
     fileprivate var hasOnlyStringAnnotations: Bool {
       let annotations = object.value[path: "metadata", "annotations"]?.object?.members ?? []
@@ -33,8 +41,9 @@ extension RepositoryReader {
 
   /// Returns the objects of a kustomization, and reports what keeps it from being rendered.
   /// - Parameter isSelected: whether all its objects are part of the input.
-  /// - Parameter isForFlux: Flux runs kustomize even for a folder without a kustomization.
-  func render(_ root: Kustomization, isSelected: Bool = false, isForFlux: Bool = false)
+  /// - Parameter sync: the order that builds it.
+  /// - Returns: outlines for the objects that the input does not need, or if the build fails.
+  func render(_ root: Kustomization, isSelected: Bool = false, for sync: Sync? = nil)
     throws(Failure) -> [Item]
   {
     let parts = index.parts(of: root)
@@ -47,21 +56,14 @@ extension RepositoryReader {
       parts.resources.flatMap { objects(in: $0, isSelected: affected.contains($0)) }
     }
 
-    // A commit hook names a few files, and each run of kustomize takes tenths of a second.
-    if affected.isEmpty, !result.options.fetchesRemoteBases,
-      !index.affectsOthers(parts, isExcluded: isExcluded)
-    {
-      for file in parts.all {
-        let hasExternalParts = index.kustomization(at: file)?.hasExternalParts == true
-        if hasExternalParts || file.hasSuffix(".jsonnet") { noteUnfollowed(file) }
-      }
-      return []
-    }
-    // A mere list of files needs no kustomize, unless that would turn annotations into strings.
+    let needed = relevance.neededFiles(of: root, parts, for: sync, affected: affected)
+    if needed.isEmpty { return outline(of: root, for: sync) }
+
+    // A mere list of files needs no kustomize. Flux runs it anyway, which makes annotations strings.
     let isList = parts.settings.isEmpty && root.content.object?.count == 1
     if isList, parts.resources.count == root.content.list("resources").count {
       let items = unrendered()
-      if !isForFlux || items.allSatisfy(\.hasOnlyStringAnnotations) { return items }
+      if sync?.isFlux != true || items.allSatisfy(\.hasOnlyStringAnnotations) { return items }
     }
     if root.isComponent {
       result.skip(root.path, Omission(.unusedComponent, result.name(of: root.folder)))
@@ -78,13 +80,12 @@ extension RepositoryReader {
       return unrendered()
     }
 
-    var build = try KustomizeBuild(in: checkout, fetchesRemotes: result.options.fetchesRemoteBases)
-    var outcome = Result { () throws(KustomizeBuild.Problem) in try build.objects(of: root) }
-    if case .failure(let problem) = outcome,
-      build.remotes.contains(where: { problem.message.contains($0) })
-    {
-      build = try KustomizeBuild(in: checkout, fetchesRemotes: false)
-      outcome = Result { () throws(KustomizeBuild.Problem) in try build.objects(of: root) }
+    var outlined = Set(parts.resources).subtracting(needed)
+    var (build, outcome) = try self.build(root, without: outlined)
+    // A patch may need one of those files.
+    if case .failure = outcome, !outlined.isEmpty {
+      outlined = []
+      (build, outcome) = try self.build(root, without: [])
     }
     // A part that was left out may change any object of the build.
     for (file, omission) in build.omissions {
@@ -97,14 +98,16 @@ extension RepositoryReader {
       if objects.contains(where: { $0.origin == root.path }) {
         result.accounted.formUnion(affected)
       }
-      return objects.map { object in
-        var object = object
-        object.renderer = root.path
-        object.patches = parts.settings
-        // A patch that replaces all annotations erases the origin, which may then be any file.
-        let mayBeAffected = object.origin == root.path && !affected.isEmpty
-        return Item(object: object, isSelected: mayBeAffected || affected.contains(object.origin))
-      }
+      let others = outlined.isEmpty ? [] : relevance.outline(of: root, for: sync)
+      return others.filter { outlined.contains($0.object.origin) }
+        + objects.map { object in
+          var object = object
+          object.renderer = root.path
+          object.patches = parts.settings
+          // A patch that replaces all annotations erases the origin, which may then be any file.
+          let mayBeAffected = object.origin == root.path && !affected.isEmpty
+          return Item(object: object, isSelected: mayBeAffected || affected.contains(object.origin))
+        }
     case .failure(let problem) where problem.lacksTarget && !build.omissions.isEmpty:
       // A patch fails without the object that was left out, so all objects lose their changes.
       if affected.isEmpty, !isExcluded(root.path) {
@@ -118,8 +121,32 @@ extension RepositoryReader {
       } else if !isExcluded(problem.file) {
         result.noteUnread(problem.file, ByteString(problem.message))
       }
-      return []
+      // The references to its objects are no further mistakes.
+      result.gapCount += 1
+      return relevance.outline(of: root, for: sync)
     }
+  }
+
+  /// Returns the outline of a build that is not rendered, and notes what the outline lacks.
+  func outline(of root: Kustomization, for sync: Sync?) -> [Item] {
+    for file in index.parts(of: root).all {
+      let hasExternalParts = index.kustomization(at: file)?.hasExternalParts == true
+      if hasExternalParts || file.hasSuffix(".jsonnet") { noteUnfollowed(file) }
+    }
+    return relevance.outline(of: root, for: sync)
+  }
+
+  /// Runs kustomize. A remote base that cannot be fetched is left out.
+  private func build(_ root: Kustomization, without files: Set<String>) throws(Failure) -> Attempt {
+    func attempt(fetchesRemotes: Bool) throws(Failure) -> Attempt {
+      let build = try KustomizeBuild(in: checkout, fetchesRemotes: fetchesRemotes, without: files)
+      return (build, Result { () throws(KustomizeBuild.Problem) in try build.objects(of: root) })
+    }
+    let first = try attempt(fetchesRemotes: result.options.fetchesRemoteBases)
+    guard case .failure(let problem) = first.outcome,
+      first.build.remotes.contains(where: { problem.message.contains($0) })
+    else { return first }
+    return try attempt(fetchesRemotes: false)
   }
 
   /// Lists an omission in the summary, or notes it for a warning if it is outside the input.
@@ -132,6 +159,7 @@ extension RepositoryReader {
   }
 
   func noteUnfollowed(_ path: String) {
+    result.gapCount += 1
     if !isExcluded(path) { result.unfollowed.insert(path) }
   }
 
@@ -185,23 +213,39 @@ extension RepositoryReader {
     }
   }
 
-  /// Returns nil after an error.
-  func substituted(_ item: Item, _ variables: Variables) -> Item? {
+  /// Returns an outline after an error.
+  /// - Parameter rules: what reports the undefined variables.
+  func substituted(_ item: Item, _ variables: Variables, reportingTo rules: BuildRules? = nil)
+    -> Item
+  {
     var item = item
+    var undefined: [ByteString] = []
     do {
-      item.object.value = try variables.substituted(in: item.object.value, result.markers)
+      item.object.value = try variables.substituted(in: item.object.value, result.markers) {
+        if !undefined.contains($0) { undefined.append($0) }
+      }
+      rules?.report(undefined: undefined, in: item, variables)
       return item
     } catch {
+      if item.isOutline { return item }
       if item.isSelected {
         result.fail(item.object, "its variables cannot be substituted: \(error.message)")
       } else if !isExcluded(item.object.origin) {
         result.noteUnread(item.object.origin, error.message)
       }
-      return nil
+      // The object still exists for those that refer to it.
+      result.gapCount += 1
+      return Item(object: item.object, isSelected: false, isOutline: true)
     }
   }
 
-  func file(for item: Item, _ variables: Variables) -> (any ManifestFile)? {
-    substituted(item, variables).map { result.file(for: $0.object, isSelected: $0.isSelected) }
+  /// Returns the files for objects whose Flux Kustomization is not known.
+  func looseFiles(for items: [Item]) -> [any ManifestFile] {
+    result.files(for: items.map { substituted($0, looseVariables) })
   }
+}
+
+extension [RepositoryReader.Item] {
+  /// The items that are no outlines.
+  var rendered: Self { filter { !$0.isOutline } }
 }

@@ -12,6 +12,12 @@ final class RepositoryReader {
   let selected: Set<String>
   /// The files that have been rendered.
   var consumed: Set<String> = []
+  /// The files that a cluster applies, and the folders that a chart or a plugin builds for one.
+  var appliedPaths: Set<String> = []
+  /// The objects that references can name, in all clusters.
+  var appliedNames = ObjectNames()
+  /// The files that some order names, whether or not a cluster has that order.
+  private(set) var covered: Set<String> = []
   /// The files of folders whose orders are all for other repositories. They count as loose files.
   var filesOfNoCluster: Set<String> = []
   /// For a folder, the first Flux Kustomization that has applied a file below it.
@@ -22,8 +28,11 @@ final class RepositoryReader {
   /// The links of the input that no rendered kustomization has used.
   var unusedLinks: [String: String]
   var followedCount = 0
+  private(set) lazy var relevance = Relevance(for: self)
 
   var checkout: Checkout { selection.checkout }
+
+  var toolSettings: ToolSettings { index.toolSettings.relaxed(by: result.options.toolSettings) }
 
   init(_ selection: Selection, into result: Repository) {
     self.result = result
@@ -37,27 +46,37 @@ final class RepositoryReader {
       result.noteUnread(selection.checkout.root, "\(error.message); --exclude skips folders")
     }
     index = FileIndex(others + selection.files, in: selection.checkout)
+    if result.options.hasPolicyParameters { index.hasParameters = true }
   }
 
   func read() throws(Failure) {
-    for (file, title) in index.sets where selected.contains(file) {
-      result.skip(file, Omission(.otherSource, "those of \(title)"))
-    }
     try readClusters()
+    // A set that a cluster applies has been expanded in the form in which it is applied.
+    for (file, omission) in index.sets where selected.contains(file) {
+      let isDone = omission.cause == .applicationSet && isApplied(file)
+      if !isDone { result.skip(file, omission) }
+    }
     for top in index.tops where !consumed.contains(top) {
       if index.namespaceFiles.isDisjoint(with: index.parts(of: top).all) { continue }
       try ClusterReader(self, at: Paths.parent(of: top)).readNamespaces(in: top)
     }
     unresolved.report(in: checkout, to: result)
     for (_, parts) in argoParts.sorted(by: { $0.key < $1.key }) {
-      ArgoPart.publish(parts, to: result)
+      ArgoPart.publish(parts, in: self)
     }
+    for (index, missing) in result.missingObjects.enumerated()
+    where missing.mayShareCluster && appliedNames.contains(missing.name) {
+      result.missingObjects[index].isCertain = false
+    }
+    noteUnappliedInput()
+    if result.options.isLimitedToApplied { return skipUnappliedInput() }
+
     let unused = index.tops.compactMap(index.kustomization(at:))
     var joined: Set<String> = []
     for root in unused where !consumed.contains(root.path) {
       let parts = index.parts(of: root).all
       guard parts.contains(where: isInput) else { continue }
-      let files = try render(root).compactMap { file(for: $0, looseVariables) }
+      let files = try looseFiles(for: render(root))
       // Named files are checked together, but two overlays of one base are alternatives.
       if parts.contains(where: selection.namedFiles.contains), joined.isDisjoint(with: parts) {
         joined.formUnion(parts)
@@ -98,9 +117,12 @@ final class RepositoryReader {
     index.parts(of: top).resources.flatMap { index.syncs[$0] ?? [] }
   }
 
+  private func holdsOrders(_ top: String) -> Bool {
+    !syncs(in: top).isEmpty || !index.invalidSets.isDisjoint(with: index.parts(of: top).resources)
+  }
+
   private func readClusters() throws(Failure) {
-    // The files that are applied from elsewhere, and the orders that apply their own file.
-    var covered: Set<String> = []
+    // The orders that apply their own file.
     var bootstraps: [(sync: Sync, folder: String)] = []
     for sync in index.syncs.sorted(by: { $0.key < $1.key }).flatMap(\.value) {
       guard !sync.path.isEmpty || sync.hasBootstrapSource,
@@ -112,7 +134,7 @@ final class RepositoryReader {
     }
 
     let holders = index.tops.filter {
-      !syncs(in: $0).isEmpty && index.kustomization(at: $0)?.isComponent != true
+      holdsOrders($0) && index.kustomization(at: $0)?.isComponent != true
     }.sorted { Paths.ancestry(of: $0).count < Paths.ancestry(of: $1).count }
     if holders.isEmpty { return }
     bootstraps.sort { Paths.ancestry(of: $0.folder).count < Paths.ancestry(of: $1.folder).count }
@@ -129,27 +151,36 @@ final class RepositoryReader {
     // Files that are switched off go last, because they need the patches of their neighbours.
     let ordered = holders.filter { !liesAmongApplied($0) } + holders.filter(liesAmongApplied)
     for holder in ordered where !covered.contains(holder) && !consumed.contains(holder) {
-      try readCluster(around: holder, among: free)
+      try readCluster(around: holder, among: free, isRoot: true)
     }
     // What is left applies itself, or is part of a cycle.
     let selfApplied = Set(bootstraps.map(\.sync.object.origin))
     let roots = holders.filter { !selfApplied.isDisjoint(with: index.parts(of: $0).resources) }
     for holder in roots + holders where !consumed.contains(holder) {
-      try readCluster(around: holder, among: [holder])
+      try readCluster(around: holder, among: [holder], isRoot: roots.contains(holder))
     }
   }
 
-  private func readCluster(around holder: String, among tops: [String]) throws(Failure) {
+  /// - Parameter isRoot: whether no other order names the holder.
+  private func readCluster(around holder: String, among tops: [String], isRoot: Bool)
+    throws(Failure)
+  {
     let folder = Paths.parent(of: holder)
     let neighbour = Paths.ancestry(of: folder, upTo: checkout.root).compactMap { appliers[$0] }
       .first
+    let isForgotten = nearestKustomization(to: holder).map(isApplied) == true
+    let role: ClusterReader.Role =
+      neighbour != nil ? .switchedOff : isRoot && !isForgotten ? .root : .fragment
+    if role != .root, result.options.isLimitedToApplied { return }
+
+    let cluster = ClusterReader(self, at: folder, as: role)
     if neighbour != nil || index.kustomization(at: holder) != nil {
-      return try ClusterReader(self, at: folder).read([holder], asPartOf: neighbour)
+      return try cluster.read([holder], asPartOf: neighbour)
     }
 
     // Flux applies subfolders too. At the root, these are the rest of the repository.
-    let isRoot = folder == checkout.root || selection.folders.contains(folder) && !checkout.isGit
-    let isRecursive = !isRoot && syncs(in: holder).contains(where: \.isFlux)
+    let isTop = folder == checkout.root || selection.folders.contains(folder) && !checkout.isGit
+    let isRecursive = !isTop && syncs(in: holder).contains(where: \.isFlux)
     var titles = Set(syncs(in: holder).map(\.title))
     var members = [holder]
     for top in tops where Paths.isWithin(top, folder) && top != holder && !consumed.contains(top) {
@@ -163,7 +194,7 @@ final class RepositoryReader {
       titles.formUnion(own)
       members.append(top)
     }
-    try ClusterReader(self, at: folder).read(members, asPartOf: nil)
+    try cluster.read(members, asPartOf: nil)
   }
 
   /// Returns the canonical folder at a path in the source of an order, if the checkout has it.
@@ -220,11 +251,12 @@ final class RepositoryReader {
   }
 
   /// Reports the subfolders with manifests that were left out because the search is not recursive.
-  private func reportUnreadSubfolders() {
+  func reportUnreadSubfolders() {
     if result.options.search.isRecursive { return }
     let kustomizations = selection.files.compactMap(index.kustomization(at:))
     let rendered = Set(kustomizations.flatMap { index.parts(of: $0).all })
 
+    var reported: Set<String> = []
     for folder in selection.folders {
       let written = selection.folderNames[folder] ?? folder
       for file in result.options.search.files(inSubfoldersOf: written) {
@@ -233,7 +265,8 @@ final class RepositoryReader {
           index.kustomization(at: path) == nil, index.omission(of: path) == nil
         else { continue }
         let subfolder = Paths.parent(of: path)
-        result.skip(subfolder, Omission(.subfolder, result.name(of: subfolder)))
+        guard reported.insert(subfolder).inserted else { continue }
+        result.skip(path, Omission(.subfolder, result.name(of: subfolder)))
       }
     }
   }
@@ -257,16 +290,21 @@ final class RepositoryReader {
       } else if index.skippedByArgo.contains(path), !isNamed {
         if isSelected { result.skip(path, Omission(.otherSource, result.name(of: path))) }
       } else if hasVariables, index.templates.contains(path) {
-        result.looseFiles += objects(in: path).compactMap { file(for: $0, looseVariables) }
+        result.looseFiles += looseFiles(for: objects(in: path))
       } else {
         result.looseFiles.append(result.file(at: path, isSelected: isSelected))
       }
       consumed.insert(path)
     }
 
-    let crds = index.crdFiles.subtracting(consumed).filter { !result.isSelected($0) }.sorted()
-    if !selection.namedFiles.isEmpty, !crds.isEmpty {
-      result.add(ClusterManifests(crds.map { result.file(at: $0, isSelected: false) }))
+    if !selection.namedFiles.isEmpty {
+      addContext(index.crdFiles.subtracting(consumed).filter { !result.isSelected($0) })
     }
+  }
+
+  /// Adds files of no cluster that are not reported, but whose CRDs all clusters share.
+  func addContext(_ files: Set<String>) {
+    if files.isEmpty { return }
+    result.add(ClusterManifests(files.sorted().map { result.file(at: $0, isSelected: false) }))
   }
 }

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import KeelsonManifests
+internal import KeelsonPrimitives
 
 /// The files that Flux leaves out of a Git source. The patterns have the syntax of `.gitignore`.
 ///
@@ -46,19 +47,23 @@ struct SourceIgnore {
   private static let defaults: [Substring] = [
     ".github/", ".circleci/", ".travis.yml", ".gitlab-ci.yml", "appveyor.yml", ".drone.yml",
     "cloudbuild.yaml", "codeship-services.yml", "codeship-steps.yml", ".goreleaser.yml",
-    ".sops.yaml", ".flux.yaml",
+    ".sops.yaml", ".flux.yaml", "*.jpg", "*.jpeg", "*.gif", "*.png", "*.wmv", "*.flv", "*.tar.gz",
+    "*.zip",
   ]
 
   private var patterns: [Pattern] = []
 
   /// Reads the patterns for the files of a folder. If there are any, the defaults do not apply.
-  init(in folder: String, _ checkout: Checkout) {
+  /// - Parameter ignore: the field of that name in the GitRepository.
+  init(in folder: String, _ checkout: Checkout, adding ignore: ByteString) {
     for parent in Paths.ancestry(of: folder, upTo: checkout.root).reversed() {
       let path = parent + "/.sourceignore"
       guard Paths.isFile(path), let bytes = PathFile(path: path).contents else { continue }
       let lines = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline)
       patterns += lines.compactMap { Pattern($0, in: parent) }
     }
+    let own = String(ignore).split(whereSeparator: \.isNewline)
+    patterns += own.compactMap { Pattern($0, in: checkout.root) }
     if patterns.isEmpty { patterns = Self.defaults.compactMap { Pattern($0, in: checkout.root) } }
   }
 

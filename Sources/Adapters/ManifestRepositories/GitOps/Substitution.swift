@@ -10,6 +10,8 @@ struct Substitution {
     case hidden
     /// It may have a value. A default in the text is taken for it.
     case uncertain
+    /// It has no value, which is an error unless the text has a default.
+    case undefined
     /// The expression stays as it is.
     case literal
   }
@@ -26,7 +28,7 @@ struct Substitution {
 
   /// - Parameter isStrict: whether Flux is known to substitute. If not, `$$` and malformed
   ///   expressions stay.
-  /// - Parameter marker: returns the text for a variable whose value is unknown.
+  /// - Parameter marker: returns the text for a variable whose value is unknown or undefined.
   static func apply(
     to text: ByteString, isStrict: Bool, lookUp: @escaping (ByteString) -> Variable,
     marker: @escaping (ByteString) -> ByteString
@@ -98,8 +100,9 @@ struct Substitution {
     let hasDefault = Self.defaulting.contains(operation)
     switch lookUp(name) {
     case .literal: return Bytes(text[start..<offset])
-    case .uncertain where hasDefault, .known("") where hasDefault: return argument
-    case .uncertain, .hidden: return Bytes(marker(name).utf8)
+    case .uncertain where hasDefault, .undefined where hasDefault, .known("") where hasDefault:
+      return argument
+    case .uncertain, .hidden, .undefined: return Bytes(marker(name).utf8)
     case .known(let value):
       if wantsLength { return Bytes("\(value.utf8.count)".utf8) }
       if isReplacement {

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import KeelsonDocuments
+internal import KeelsonManifests
 internal import KeelsonPrimitives
 
 /// An order to apply a folder: a Flux Kustomization, or a source of an Argo CD Application.
@@ -8,6 +9,8 @@ struct Sync {
   let isFlux: Bool
   /// The Kustomization's `spec`, or the Application's source.
   let spec: Value
+  /// The field of the object that holds `spec`.
+  private var specField: ByteString = "spec"
 
   static let keywords: [StaticString] = [
     "kustomize.toolkit.fluxcd.io/", "argoproj.io/", "fluxcd.controlplane.io/",
@@ -19,13 +22,39 @@ struct Sync {
     switch object.value["kind"] {
     case "Kustomization" where apiVersion.hasPrefix("kustomize.toolkit.fluxcd.io/"):
       return [Sync(object: object, isFlux: true, spec: spec)]
-    case "Application" where apiVersion.hasPrefix("argoproj.io/"):
-      let single = spec[path: "sourceHydrator", "drySource"] ?? spec["source"] ?? .null
-      let sources = spec.list("sources").isEmpty ? [single] : spec.list("sources")
-      return sources.filter { $0["path"] != nil && $0["chart"] == nil }
-        .map { Sync(object: object, isFlux: false, spec: $0) }
+    case "Application" where isApplication(object.value):
+      var sources: [(field: ByteString, value: Value)] =
+        spec.list("sources").enumerated().map { ("spec.sources[\($0)]", $1) }
+      if sources.isEmpty, let dry = spec[path: "sourceHydrator", "drySource"] {
+        sources = [("spec.sourceHydrator.drySource", dry)]
+      } else if sources.isEmpty {
+        sources = [("spec.source", spec["source"] ?? .null)]
+      }
+      return sources.filter { $0.value["path"] != nil && $0.value["chart"] == nil }
+        .map { Sync(object: object, isFlux: false, spec: $0.value, specField: $0.field) }
     default: return []
     }
+  }
+
+  static func isApplication(_ object: Value) -> Bool {
+    object["kind"] == "Application" && object.string("apiVersion").hasPrefix("argoproj.io/")
+  }
+
+  /// Returns the path in the object of a field of `spec`.
+  func field(_ name: ByteString) -> ByteString { "\(specField).\(name)" }
+
+  var applier: Applier {
+    let options = object.value.list("spec", "syncPolicy", "syncOptions").compactMap(\.string)
+    return isFlux ? .flux : .argoCD(syncOptions: options)
+  }
+
+  /// The fields that tell Argo CD how to build the source. It ignores those that set nothing.
+  var sourceTypes: [ByteString] {
+    func isSet(_ value: Value) -> Bool {
+      value.object?.members.contains { isSet($0.value) }
+        ?? ![.null, false, "", .array([])].contains(value)
+    }
+    return ["kustomize", "helm", "directory", "plugin"].filter { isSet(spec[$0] ?? .null) }
   }
 
   var namespace: ByteString { object.value.string("metadata", "namespace") }
@@ -136,7 +165,7 @@ struct Sync {
 
   /// Returns a kustomization with this order's changes. Both tools edit the file before the build.
   func edited(_ kustomization: Kustomization) -> Kustomization {
-    let settings = isFlux ? spec : spec["kustomize"] ?? .null
+    let settings = isFlux ? spec : BuildEnvironment(of: self).expanded(spec["kustomize"] ?? .null)
     var content = kustomization.content
     func set(_ field: ByteString, from name: ByteString) {
       if !Value.isMissing(settings[name]) { content = content.with(field, settings[name]) }
@@ -220,4 +249,9 @@ struct Sync {
     }
     return object
   }
+}
+
+extension Sync {
+  /// Stands for an Application as a whole, without one of its sources.
+  init(application: RenderedObject) { self.init(object: application, isFlux: false, spec: .null) }
 }

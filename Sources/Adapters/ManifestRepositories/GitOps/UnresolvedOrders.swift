@@ -31,7 +31,7 @@ struct UnresolvedOrders {
       let sync = order.step.sync
       let path = sync.spec.string("path", or: "./")
       if isMistake(order, in: checkout) {
-        result.fail(sync.object, "the repository has no folder \(path)")
+        result.fail(sync.object, at: sync.field("path"), "the repository has no folder \(path)")
       } else {
         result.skip(sync.object.origin, Omission(.otherSource, "\(path) of \(sync.title)"))
       }

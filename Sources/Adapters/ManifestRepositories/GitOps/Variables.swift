@@ -9,6 +9,15 @@ struct Variables {
   var others = Substitution.Variable.literal
   /// Whether Flux is known to substitute them.
   var isStrict = false
+  /// The names in the Kustomization and its sources that Flux refuses.
+  var invalidNames: [ByteString] = []
+  /// The objects from which other Kustomizations take variables, by the names of these.
+  var unusedSources: [ByteString: ObjectName] = [:]
+
+  static func isValidName(_ name: ByteString) -> Bool {
+    name.first?.isASCIIDigit == false
+      && name.utf8.allSatisfy { isLetterOrDigit($0) || $0 == UInt8(ascii: "_") }
+  }
 
   /// Adds the entries of a ConfigMap or a Secret.
   mutating func add(dataOf object: Value) {
@@ -37,7 +46,11 @@ struct Variables {
   }
 
   /// Flux substitutes in an object's YAML, so a variable can become a number, a list or a map.
-  func substituted(in object: Value, _ markers: VariableMarkers) throws(SourceError) -> Value {
+  /// - Parameter onUndefined: gets each undefined variable. It counts as unknown in the result.
+  func substituted(
+    in object: Value, _ markers: VariableMarkers,
+    onUndefined: @escaping (ByteString) -> Void = { _ in }
+  ) throws(SourceError) -> Value {
     let key: ByteString = "kustomize.toolkit.fluxcd.io/substitute"
     let isDisabled = ["labels", "annotations"].contains {
       object[path: "metadata", $0, key] == "disabled"
@@ -48,7 +61,10 @@ struct Variables {
     do {
       text = try Substitution.apply(
         to: object.yaml, isStrict: isStrict, lookUp: { values[$0] ?? others },
-        marker: markers.marker)
+        marker: { name in
+          if case .undefined = values[name] ?? others { onUndefined(name) }
+          return markers.marker(for: name)
+        })
     } catch {
       // The message quotes the text, which may be part of a password.
       guard object["kind"] == "Secret" else { throw error }

@@ -21,6 +21,8 @@ struct Kustomization {
   let folder: String
   var content: Value
   var syntaxError: SyntaxError?
+  /// For a folder without a kustomization: the files that the tool reads, but that are no manifests.
+  var otherFiles: [String] = []
 
   /// The fields with paths, also those of built-in plugins. kustomize ignores the case of names.
   private static let roles: [ByteString: Role] = [
@@ -76,6 +78,19 @@ struct Kustomization {
   /// Returns the canonical path of an entry; nil if it is not on the disk.
   func resolve(_ entry: String) -> String? {
     Paths.canonical(entry.hasPrefix("/") ? entry : "\(folder)/\(entry)")
+  }
+
+  /// Returns the position of the first entry that meets a condition, in the file at `path`.
+  func position(where matches: (String) -> Bool) -> Position {
+    var pending = PathFile(path: path).objects[...]
+    while let node = pending.popFirst() {
+      // The input of a generator may be given as `KEY=PATH`.
+      if let entry = node.string?.split(separator: "=").last, matches(String(entry)) {
+        return node.position
+      }
+      pending += node.elements ?? node.members?.map(\.node) ?? []
+    }
+    return .start
   }
 
   /// The files and folders on the disk that it names, also through the files of its plugins.

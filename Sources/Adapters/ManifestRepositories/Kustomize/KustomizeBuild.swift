@@ -35,6 +35,7 @@ final class KustomizeBuild {
   private let command: [String]
   private let checkout: Checkout
   private let fetchesRemotes: Bool
+  private let unneeded: Set<String>
   private let workspace: String
   /// The original path of each copy, by the number in the copy's name.
   private var originals: [String] = []
@@ -53,7 +54,10 @@ final class KustomizeBuild {
     }
   }
 
-  init(in checkout: Checkout, fetchesRemotes: Bool) throws(ManifestSearch.Failure) {
+  /// - Parameter unneeded: the files of resources to leave out.
+  init(in checkout: Checkout, fetchesRemotes: Bool, without unneeded: Set<String> = [])
+    throws(ManifestSearch.Failure)
+  {
     guard let command = Self.installedCommand else {
       throw .init("a kustomization needs kustomize or kubectl in PATH")
     }
@@ -66,6 +70,7 @@ final class KustomizeBuild {
     self.command = command
     self.checkout = checkout
     self.fetchesRemotes = fetchesRemotes
+    self.unneeded = unneeded
     self.workspace = workspace
   }
 
@@ -182,7 +187,8 @@ final class KustomizeBuild {
     _ entry: String, _ role: Kustomization.Role, of source: Kustomization, to folder: String
   ) throws(Problem) -> String? {
     func problem(_ text: String) -> Problem {
-      Problem(file: source.path, message: "\(entry) \(text)")
+      Problem(
+        file: source.path, position: source.position { $0 == entry }, message: "\(entry) \(text)")
     }
     guard let path = source.resolve(entry) else {
       let start = entry.prefix { !$0.isWhitespace }.lowercased()
@@ -205,6 +211,7 @@ final class KustomizeBuild {
       throw problem("is outside the repository")
     }
 
+    if role == .resource, unneeded.contains(path) { return nil }
     if Paths.isFile(path) {
       let bytes = try Self.contents(of: path)
       if role == .plugin { return try copyPlugins(bytes, from: path, of: source, to: folder) }

@@ -11,6 +11,8 @@ struct RenderedObject {
   var renderer: String?
   /// The files with patches that may have changed it, the last applied first.
   var patches: [String] = []
+  /// For an Application that is in no file, the ApplicationSet that generates it.
+  var generator: Value?
 
   init(_ value: Value, from origin: String) {
     self.value = value
@@ -22,6 +24,18 @@ struct RenderedObject {
     case member(ByteString)
     /// An element is known by its name if it has one, because patches reorder lists.
     case element(Int, name: ByteString?)
+  }
+
+  /// Returns the source of a field, such as `spec.dependsOn[0].name`.
+  func source(ofField field: ByteString, read: (String) -> [SourceNode])
+    -> (file: String, position: Position)
+  {
+    if let generator {
+      return RenderedObject(generator, from: origin).source(
+        ofField: "spec.template.\(field)", read: read)
+    }
+    let root = LoadedFile(name: "", bytes: value.json).objects.first
+    return source(of: root?.position(of: field) ?? .start, read: read)
   }
 
   /// Returns the source of a position in the object's JSON, or else that of the nearest field.

@@ -1,9 +1,9 @@
-internal import KeelsonDocuments
+package import KeelsonDocuments
 
 /// A JSON Merge Patch (RFC 7386).
-enum MergePatch {
+package enum MergePatch {
   /// Applies the patch, in which null removes a member. Cost: O(members).
-  static func merged(_ patch: Value.Object, into object: Value.Object) -> Value.Object {
+  package static func merged(_ patch: Value.Object, into object: Value.Object) -> Value.Object {
     if patch.count <= fewMembers { return changed(object, by: patch) }
     var members: [Value.Object.Member] = []
     members.reserveCapacity(object.count + patch.count)

@@ -28,6 +28,7 @@ public struct ManifestChecker: Sendable {
   var kindsWithoutCRD: Set<GroupVersionKind> = []
   /// Whether `UnlistedFields` of those kinds get a warning in place of an error.
   var ignoresMissingSchemas = false
+  var release = TargetRelease.newest
 
   public enum Outcome {
     case manifest(Manifest, warnings: [ManifestError])
@@ -127,9 +128,12 @@ public struct ManifestChecker: Sendable {
       let item = Self.itemType(of: ListHeader(apiVersion: apiVersion, kind: kind))
       return elements.flatMap { check($0, file: file, assumed: item) }
     }
+    let kindPosition = members.first { $0.name == "kind" }?.node.position ?? node.position
+    if release != .newest, let message = release.errorMessage(apiVersion: apiVersion, kind: kind) {
+      return [.errors([failure(kindPosition, message)], of: nil)]
+    }
     guard let type else {
-      let position = members.first { $0.name == "kind" }?.node.position ?? node.position
-      var error = failure(position, table.errorMessage(apiVersion: apiVersion, kind: kind))
+      var error = failure(kindPosition, table.errorMessage(apiVersion: apiVersion, kind: kind))
       let identity = GroupVersionKind(apiVersion: apiVersion, kind: kind)
       if table.lacksCRD(for: identity) || kindsWithoutCRD.contains(identity) {
         error.omission = Omission(.missingSchema, kindOf: node)
@@ -138,10 +142,11 @@ public struct ManifestChecker: Sendable {
     }
     let schema = StorageVersion.schema(of: type, apiVersion, in: table.schema)
     var root = node
+    let laterFields = schema.map { release.removeLaterFields(from: &root, .structure($0)) } ?? []
     let unknownValues = hasUnknownValues ? UnknownValues(replacingIn: &root, schema) : nil
     var object = ObjectChecker(
       file: file, type: type, schema: schema, apiVersion: apiVersion, root: root, rules: self,
-      unknownValues: unknownValues)
+      unknownValues: unknownValues, laterFields: laterFields)
     do throws(WorkBudget.Limit) {
       return try WorkBudget.run(or: \.self) { () throws(WorkBudget.Limit) in [object.checked()] }
     } catch {

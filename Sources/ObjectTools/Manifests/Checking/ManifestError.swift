@@ -16,6 +16,8 @@ public struct ManifestError: Error, Hashable, Sendable, ByteStringConvertible {
   var code = 422
   /// Why the object or file was not checked, if that is what the message says.
   package var omission: Omission?
+  /// Whether `file` is the name of a cluster or a resource, which no viewer can open.
+  package var namesNoFile = false
   /// Whether the object is left out on purpose.
   var isSkipped = false
   /// The object, if it fails because of the store's state, and not because of its manifest.
@@ -30,6 +32,12 @@ public struct ManifestError: Error, Hashable, Sendable, ByteStringConvertible {
   public init(file: ByteString, position: Position?, cause: FieldError) {
     self.init(file: file, position: position, message: cause.description + cause.hint)
     self.cause = cause
+  }
+
+  /// Creates a message about a whole cluster or resource.
+  package init(about subject: ByteString, message: ByteString) {
+    self.init(file: subject, position: nil, message: message)
+    namesNoFile = true
   }
 
   /// The error on one line: `FILE:LINE:COLUMN: message`.

@@ -12,6 +12,8 @@ struct ObjectChecker {
   let root: SourceNode
   let rules: ManifestChecker
   let unknownValues: UnknownValues?
+  /// About the fields that the target release lacks. They have been removed from `root`.
+  let laterFields: [Diagnostic]
   private(set) var findings: [Diagnostic] = []
 
   mutating func checked() -> ManifestChecker.Outcome {
@@ -38,6 +40,7 @@ struct ObjectChecker {
     findings += fields.diagnostics.filter { finding in
       !findings.contains { $0.position == finding.position }
     }
+    findings += laterFields
     if let unknownValues {
       findings.removeAll { unknownValues.isUnknown(at: $0.position) }
     }

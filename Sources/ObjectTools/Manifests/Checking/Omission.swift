@@ -15,6 +15,9 @@ package struct Omission: Hashable, Sendable {
     case remoteBase = "remote-base"
     case generator
     case subfolder
+    case applicationSet = "application-set"
+    case unrenderedChart = "unrendered-chart"
+    case unapplied
     case otherSource = "other-source"
     case unusedComponent = "unused-component"
     case chart
@@ -29,7 +32,7 @@ package struct Omission: Hashable, Sendable {
     package var leavesGap: Bool {
       [
         .missingSchema, .unlistedField, .unusableConstraint, .unknownValue, .encrypted, .remoteBase,
-        .generator, .subfolder,
+        .generator, .subfolder, .applicationSet,
       ].contains(self)
     }
 
@@ -44,6 +47,9 @@ package struct Omission: Hashable, Sendable {
       case .remoteBase: "Remote bases"
       case .generator: "Parts that need Helm, Jsonnet or a plugin"
       case .subfolder: "Subfolders that were not read"
+      case .applicationSet: "Applications that an ApplicationSet generates"
+      case .unrenderedChart: "Helm charts that were not rendered"
+      case .unapplied: "Files that no cluster applies"
       case .otherSource: "Sources that were not followed"
       case .unusedComponent: "Changes of components that nothing includes"
       case .chart: "Files of Helm charts"
@@ -58,12 +64,14 @@ package struct Omission: Hashable, Sendable {
       case .unknownValue: "give --var NAME=VALUE"
       case .encrypted: "pipe the output of sops decrypt into validate -f -"
       case .requested: "leave out that flag"
+      case .unapplied: "leave out --only-applied"
+      case .applicationSet: "add the output of argocd appset generate -o yaml to the input"
       case .remoteBase: "give --fetch-remote-bases, with access to them"
       case .generator: "render them, and pipe the output into validate -f -"
       case .subfolder: "give -R, or leave them out with --exclude"
       case .otherSource: "validate them where they are"
       case .unusedComponent: "include or remove them"
-      case .chart: "pipe the output of helm template into validate -f -"
+      case .chart, .unrenderedChart: "pipe the output of helm template into validate -f -"
       case .otherTool: "--exclude hides them"
       }
     }

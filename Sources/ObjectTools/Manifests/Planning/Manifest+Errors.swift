@@ -1,6 +1,6 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonDocuments
-internal import KeelsonPrimitives
+package import KeelsonDocuments
+package import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects
 
@@ -69,9 +69,8 @@ extension Manifest {
 
   /// Locates an API warning, whose field path precedes the first colon.
   func warning(_ text: ByteString) -> ManifestError {
-    let field = FieldError(.unexpected, ByteString(text.prefix { $0 != ":" }), "")
-    return ManifestError(
-      file: file, position: root.map(field.position) ?? position, message: text)
+    let field = ByteString(text.prefix { $0 != ":" })
+    return ManifestError(file: file, position: root?.position(of: field) ?? position, message: text)
   }
 
   var terminating: ManifestError {
@@ -83,5 +82,12 @@ extension Manifest {
     errorMessage(
       "the manifest is too large for the last-applied annotation, so fields that you later remove "
         + "from it will stay in the object, and --prune will not delete the object")
+  }
+}
+
+extension SourceNode {
+  /// Returns the position of a field, such as `spec.ports[0]`, or of the nearest one that exists.
+  package func position(of field: ByteString) -> Position {
+    FieldError(.unexpected, field, "").position(in: self)
   }
 }

@@ -519,6 +519,7 @@ extension ManifestChecker {
 
     guard let offline = options.offline else { return }
     isOffline = true
+    release = offline.release
     hasUnknownValues = offline.hasUnknownValues
     kindsWithoutCRD = offline.kindsWithoutCRD
     ignoresMissingSchemas = offline.ignoresMissingSchemas

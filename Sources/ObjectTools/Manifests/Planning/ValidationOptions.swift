@@ -1,6 +1,5 @@
 package import KeelsonAPIMachinery
 internal import KeelsonDocuments
-package import KeelsonKinds
 package import KeelsonPrimitives
 
 /// How manifests are checked without a cluster.
@@ -11,7 +10,7 @@ package struct ValidationOptions: Sendable {
   package var defaultNamespace = "default"
   package var unknownFields = ValidationMode.strict
   /// The release whose kinds and fields exist.
-  package var release = KubernetesRelease.newest
+  package var release = TargetRelease.newest
   /// Whether custom resources without a CRD are skipped.
   package var ignoresMissingSchemas = false
   /// The kinds to leave out: `KIND` or `APIVERSION/KIND`.
@@ -20,6 +19,8 @@ package struct ValidationOptions: Sendable {
   package var hasUnknownValues = false
   /// The files whose objects are in the cluster, but are not reported.
   package var contextFiles: Set<ByteString> = []
+  /// The tools that apply files, by the names of these. Each such file has one object.
+  package var appliers: [ByteString: Applier] = [:]
 
   /// The kinds that are known before the store's and the input's CRDs are read.
   var kinds = ResourceTable.kubernetes

@@ -1,4 +1,4 @@
-internal import KeelsonAPIMachinery
+package import KeelsonAPIMachinery
 package import KeelsonDocuments
 internal import KeelsonPrimitives
 
@@ -20,6 +20,25 @@ package struct CatalogSchema: Sendable {
     let isClosed = document["properties"] != nil && document["additionalProperties"] == nil
     openAPI = try converted(isClosed ? document.with("additionalProperties", false) : document)
     unusable = UnusableConstraints(in: openAPI, isRoot: true)
+  }
+
+  /// Whether the schema is for a kind, in any case; nil if it does not tell.
+  package func describes(_ kind: GroupVersionKind) -> Bool? {
+    let (group, version) = ResourceTable.groupAndVersion(kind.apiVersion)
+    let name = kind.kind.lowercased()
+    let declared = openAPI.list("x-kubernetes-group-version-kind").filter { $0["group"] != nil }
+    if !declared.isEmpty {
+      return declared.contains {
+        $0.string("group") == group && $0.string("version") == version
+          && $0.string("kind").lowercased() == name
+      }
+    }
+
+    let versions = openAPI.list("properties", "apiVersion", "enum")
+    let kinds = openAPI.list("properties", "kind", "enum")
+    if versions.isEmpty || kinds.isEmpty { return nil }
+    return versions.contains(.string(kind.apiVersion))
+      && kinds.contains { $0.string?.lowercased() == name }
   }
 
   /// Returns a kind in the schema's case, if it tells that. The names of its files are in lowercase.

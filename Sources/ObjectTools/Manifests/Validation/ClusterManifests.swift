@@ -29,6 +29,17 @@ package struct ClusterManifests: Sendable {
     return rules
   }
 
+  /// Whether an object may have one of Keelson's own kinds.
+  var hasJobObjects: Bool {
+    var found = false
+    for file in files where !found {
+      file.forEachObject(mentioning: ["keelson.dev/v1"]) {
+        found = found || $0["apiVersion"]?.string == "\(JobManifests.group)/v1"
+      }
+    }
+    return found
+  }
+
   /// Reads all files, and returns the kinds of their objects that are not built in.
   package func customKinds() -> Set<GroupVersionKind> {
     var kinds: Set<GroupVersionKind> = []

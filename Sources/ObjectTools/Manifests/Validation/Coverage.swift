@@ -16,14 +16,17 @@ package struct Coverage {
   private let variables: [ByteString]
   let checked: Int
   let unchecked: Int
+  /// The number of HelmReleases and Applications whose charts were not rendered.
+  let charts: Int
 
   package init(_ findings: ManifestValidation.Findings) {
-    let messages = findings.skipped + findings.errors + findings.warnings
+    let messages = findings.skipped + findings.errors + findings.warnings + findings.charts
     let notices = Dictionary(grouping: messages, by: \.omission)
     for case (let omission?, let notices) in notices {
       groups.append(Group(omission: omission, notices: notices))
     }
     groups.sort { $0.omission.subject < $1.omission.subject }
+    charts = findings.charts.count
     variables = findings.unknownVariables
     unchecked = groups.filter(\.omission.cause.isAboutObject).reduce(0) { $0 + $1.notices.count }
     // An object that lacks its schema may count as invalid, but nothing in it was checked.
@@ -41,7 +44,9 @@ package struct Coverage {
   /// Nil if everything was checked, which the totals then say.
   var headline: ByteString? {
     if groups.isEmpty, variables.isEmpty { return nil }
-    return "Checked \(checked) of \(checked + unchecked) objects."
+    let objects = "Checked \(checked) of \(checked + unchecked) objects."
+    if charts == 0 { return objects }
+    return "\(objects) \(charts) Helm \(charts == 1 ? "chart was" : "charts were") not rendered."
   }
 
   package var lines: [ByteString] {
@@ -49,7 +54,7 @@ package struct Coverage {
     var lines = ["\(headline) Not checked:"]
     for (cause, groups) in byCause {
       lines.append("  \(cause.title) (\(cause.remedy)):")
-      if cause.isAboutObject {
+      if cause.isAboutObject || cause == .unrenderedChart {
         lines += groups.map { "    \($0.notices.count) \($0.omission.subject)" }
         continue
       }
@@ -82,8 +87,12 @@ package struct Coverage {
 
   /// What was left out without a warning, except for the files of other tools.
   var notes: [ByteString] {
-    let omissions = groups.map(\.omission).filter { !$0.cause.leavesGap && $0.cause != .otherTool }
-    let notes: [ByteString] = omissions.map { "\($0.cause.title): \($0.subject)" }
+    let notes: [ByteString] = groups.compactMap { group in
+      let cause = group.omission.cause
+      if cause.leavesGap || cause == .otherTool { return nil }
+      let count = cause == .unrenderedChart ? "\(group.notices.count) " : ""
+      return "\(cause.title): \(count)\(group.omission.subject)"
+    }
     return notes + variables.map { "the value of \($0)" }
   }
 

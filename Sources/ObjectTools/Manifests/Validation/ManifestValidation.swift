@@ -23,6 +23,8 @@ package struct ManifestValidation {
     /// The number of failures in `summary` that are about a folder, and not about an object.
     package var renderFailures = 0
     package var unknownVariables: [ByteString] = []
+    /// A notice for each HelmRelease and Application whose chart was not rendered.
+    package var charts: [ManifestError] = []
   }
 
   private struct KnownKinds {
@@ -70,6 +72,7 @@ package struct ManifestValidation {
     options.defaultNamespace = options.namespace ?? namespace
     options.namespace = nil
     options.contextFiles = []
+    options.appliers = [:]
     // An object without a CRD has no effect on the others.
     options.ignoresMissingSchemas = true
     return try await run(files, into: context, options, AdmissionPolicies()).errors
@@ -81,6 +84,9 @@ package struct ManifestValidation {
     -> Findings
   {
     var shared = KnownKinds(table: options.kinds)
+    if clusters.contains(where: \.hasJobObjects) {
+      for crd in JobManifests.crds { shared.table.define(crd) }
+    }
     var everywhere = shared
     let undeclared = clusters.filter { !$0.isDeclared }
     if clusters.count > 1, !undeclared.isEmpty {
@@ -174,12 +180,15 @@ package struct ManifestValidation {
       let text =
         "its admission policies were applied only to its own objects, because neither Flux nor "
         + "Argo CD tells its cluster; name them with --with to apply them to all"
-      findings.warnings.append(ManifestError(file: cluster.name, position: nil, message: text))
+      findings.warnings.append(ManifestError(about: cluster.name, message: text))
     }
     for type in Self.webhookTypes + [.resourceQuotas]
     where try await !all.records(at: [type.prefix()]).isEmpty {
       let text = "\(type.kind)s take effect only in a cluster, so nothing was checked against them"
-      findings.warnings.append(ManifestError(file: type.plural, position: nil, message: text))
+      let first = findings.valid.first { $0.title.hasPrefix(type.title(of: "")) }
+      findings.warnings.append(
+        first.map { ManifestError(file: $0.file, position: $0.position, message: text) }
+          ?? ManifestError(about: type.plural, message: text))
     }
     return findings
   }
@@ -240,7 +249,7 @@ package struct ManifestValidation {
     admission.policies = policies
     admission.parameters = parameters
     admission.changedParameters = changedParameters
-    admission.release = options.release
+    admission.release = options.release.gates
     var planner = ManifestImport(
       into: store, options: ImportOptions(validating: options), admission: admission, now: now,
       random: random)
@@ -267,9 +276,10 @@ package struct ManifestValidation {
       guard let errors = planner.contextErrors[file.name] else { continue }
       findings.warnings += Self.warnings(aboutRulesIn: file, errors)
     }
+    findings.summary.failed = summary.failed
+    if !options.appliers.isEmpty { findings.addErrors(ofApplying: files, options, planner.table) }
     findings.summary.created = findings.valid.count
     findings.summary.skipped = findings.skipped.count
-    findings.summary.failed = summary.failed
     return findings
   }
 }

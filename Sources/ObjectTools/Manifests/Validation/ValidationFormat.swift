@@ -35,6 +35,7 @@ package enum ValidationFormat: ByteString, CaseIterable, Sendable {
       "invalid": .integer(Int64(findings.summary.failed)),
       "skipped": .integer(Int64(findings.summary.skipped)),
       "unchecked": .integer(Int64(coverage.unchecked)),
+      "unrenderedCharts": .integer(Int64(coverage.charts)),
       "valid": .integer(Int64(findings.summary.applied)),
     ]
     return .object([
@@ -84,13 +85,20 @@ package enum ValidationFormat: ByteString, CaseIterable, Sendable {
     let rule: Value.Object = [
       "id": "manifest", "shortDescription": .object(["text": "Problem in a Kubernetes manifest"]),
     ]
-    let results = errors.map { result($0, "error") } + warnings.map { result($0, "warning") }
-    return SARIF.log(results, rules: [.object(rule)], unseen: coverage.notes)
+    // A code scanner needs a file for each result.
+    let located = warnings.filter { !$0.namesNoFile }
+    let general = warnings.filter(\.namesNoFile).map(\.description)
+    let results = errors.map { result($0, "error") } + located.map { result($0, "warning") }
+    return SARIF.log(results, rules: [.object(rule)], unseen: coverage.notes + general)
   }
 
   /// An annotation for GitHub Actions. A line break in the text would start another command.
   private static func workflowCommand(_ level: ByteString, _ message: ManifestError) -> ByteString {
     let inText: [Unicode.Scalar: ByteString] = ["%": "%25", "\r": "%0D", "\n": "%0A"]
+    if message.namesNoFile {
+      return TerminalText.printable(
+        "::\(level)::\(escaped("\(message.file): \(message.message)", inText))")
+    }
     let file = escaped(escaped(message.file, inText), [":": "%3A", ",": "%2C"])
     let place = message.position.map { ",line=\($0.line),col=\($0.column)" } ?? ""
     return TerminalText.printable(

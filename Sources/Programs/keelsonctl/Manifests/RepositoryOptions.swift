@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Glibc
+internal import KeelsonDocuments
 internal import KeelsonManifestRepositories
 internal import KeelsonManifests
 internal import KeelsonPrimitives
@@ -14,16 +15,42 @@ struct RepositoryOptions: ParsableArguments {
   @Flag(help: "Let kustomize fetch the URLs that kustomizations name.")
   var fetchRemoteBases = false
 
+  @Flag(help: "Skip the files that neither Flux nor Argo CD applies to a cluster.")
+  var onlyApplied = false
+
+  @Flag(help: "Treat a Flux variable that nothing defines as unknown, instead of as an error.")
+  var allowUndefinedVariables = false
+
+  @Option(
+    valueName: "restrictor",
+    help: "LoadRestrictionsNone if Argo CD lets kustomizations read files outside their folders.",
+    completion: .list(Self.restrictors))
+  var loadRestrictor = Self.restrictors[0]
+
+  private static let restrictors = ["LoadRestrictionsRootOnly", "LoadRestrictionsNone"]
+
   /// - Parameter names: the values of `-f`.
   /// - Parameter kustomizations: the values of `-k`.
+  /// - Parameter others: what the cluster has besides.
   func read(
     _ names: [String], kustomizations: [String] = [], isRecursive: Bool,
-    excluding patterns: [String]
+    excluding patterns: [String], besides others: Repository? = nil
   ) throws(Failure) -> Repository {
     var options = Repository.Options()
     options.search.isRecursive = isRecursive
     options.search.excluded = patterns
     options.fetchesRemoteBases = fetchRemoteBases
+    options.isLimitedToApplied = onlyApplied
+    options.hasPolicyParameters =
+      others?.clusters.flatMap { $0.rules() }.contains { $0[path: "spec", "paramKind"] != nil }
+      ?? false
+
+    guard Self.restrictors.contains(loadRestrictor) else {
+      throw .badArguments("--load-restrictor must be \(Self.restrictors.joined(separator: " or "))")
+    }
+    options.toolSettings.restrictsLoading = loadRestrictor == Self.restrictors[0]
+    options.toolSettings.mayAddVariables = allowUndefinedVariables
+
     for entry in variables {
       let name = entry.prefix { $0 != "=" }
       guard !name.isEmpty, name != entry else { throw .badArguments("--var must be NAME=VALUE") }
@@ -42,10 +69,10 @@ struct RepositoryOptions: ParsableArguments {
       default: streams.append(name)
       }
     }
-    let others =
+    let piped =
       try ManifestFiles.find(streams, isRecursive: false)
       + kustomizations.map(ManifestFiles.rendered)
-    do { return try Repository(paths, and: others, options) } catch {
+    do { return try Repository(paths, and: piped, options) } catch {
       throw Failure(searching: error)
     }
   }

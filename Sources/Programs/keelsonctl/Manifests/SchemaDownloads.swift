@@ -69,7 +69,7 @@ final class SchemaDownloads {
   private func fetch(_ first: HTTPAddress) async throws -> Bytes? {
     var address = first
     for _ in 0...Self.redirectsMax {
-      let response = try await get(address)
+      let response = try await getWithRetries(address)
       if response.status == 200 { return response.body }
       if response.status == 404 { return nil }
       guard (300..<400).contains(response.status),
@@ -93,6 +93,21 @@ final class SchemaDownloads {
       throw SourceError("SSL_CERT_FILE: \(SourceError.lastError.message)")
     }
     return bytes
+  }
+
+  /// Repeats a request while the server is overloaded or failing, and returns its last response.
+  private func getWithRetries(_ address: HTTPAddress) async throws -> HTTPResponse {
+    var response = try await get(address)
+    for attempt in 1..<RepositoryLimits.schemaAttempts {
+      guard response.status == 429 || response.status >= 500 else { break }
+      let requested = response.headers.first(named: "retry-after").flatMap { UInt("\($0)") }
+      let delay: Duration =
+        requested.map { .seconds(min($0, UInt(RepositoryLimits.schemaRetrySeconds))) }
+        ?? .milliseconds(250 << attempt)
+      try await Task.sleep(for: delay)
+      response = try await get(address)
+    }
+    return response
   }
 
   private func get(_ address: HTTPAddress) async throws -> HTTPResponse {

@@ -7,22 +7,34 @@ internal import KeelsonManifests
 internal import KeelsonPrimitives
 internal import KeelsonURLs
 
-/// The folders and URLs of `--schema-location`, which hold a JSON Schema for each custom kind.
+/// The files, folders and URLs of `--schema-location`, which hold a JSON Schema for each custom kind.
 struct SchemaLocations {
-  private var templates: [String] = []
+  private struct Location {
+    var template: String
+    /// Whether the path leaves the kind open, so that the schema or the file's name must tell it.
+    var isSingleFile = false
+  }
+
+  private var locations: [Location] = []
   private let downloads = SchemaDownloads()
 
   private static let catalogLayout = "/{{.Group}}/{{.Kind}}_{{.Version}}.json"
+  /// The names of files in a flat folder, the most specific first.
+  private static let fileNames = [
+    "{{.Group}}_{{.Kind}}_{{.Version}}.json", "{{.Kind}}{{.KindSuffix}}.json",
+    "{{.Kind}}_{{.Version}}.json", "{{.Kind}}.json",
+  ]
 
-  init(_ locations: [String]) throws(Failure) {
+  init(_ names: [String]) throws(Failure) {
     // For kubeconform, `default` stands for the built-in kinds.
-    for location in locations where location != "default" {
+    for location in names where location != "default" {
       let isTemplate = location.contains("{{")
       let base = location.hasSuffix("/") ? String(location.dropLast()) : location
-      let template = isTemplate ? location : base + Self.catalogLayout
+      let isSingleFile = !isTemplate && location.hasSuffix(".json")
+      let template = isTemplate || isSingleFile ? location : base + Self.catalogLayout
       let sample = try Self.expanded(template, group: "a.b", version: "v1", kind: "c")
       let fixed = template.prefix { $0 != "{" }
-      templates.append(template)
+      locations.append(Location(template: template, isSingleFile: isSingleFile))
 
       if location.contains("://") {
         // A manifest must not choose the server.
@@ -31,14 +43,24 @@ struct SchemaLocations {
         }
         continue
       }
+      if isSingleFile {
+        guard unsafe access(location, R_OK) == 0 else {
+          throw .ofSystem("--schema-location \(location)")
+        }
+        continue
+      }
+      if location.hasSuffix(".yaml") || location.hasSuffix(".yml"), !isTemplate {
+        throw .badArguments(
+          "--schema-location takes JSON Schemas; for CRDs, use --with \(location)")
+      }
       let folder = fixed.lastIndex(of: "/").map { String(fixed[...$0]) } ?? "."
       guard unsafe access(folder, X_OK) == 0 else { throw .ofSystem("--schema-location \(folder)") }
       if isTemplate { continue }
       // The layouts of a clone of fluxcd/flux-schema, and of kubeconform's own folders.
-      templates += [
-        base + "/catalog/latest" + Self.catalogLayout, base + "/{{.Kind}}{{.KindSuffix}}.json",
-        base + "/master-standalone-strict/{{.Kind}}{{.KindSuffix}}.json",
-      ]
+      let layouts =
+        ["/catalog/latest" + Self.catalogLayout, "/master-standalone-strict/" + Self.fileNames[1]]
+        + Self.fileNames.map { "/" + $0 }
+      locations += layouts.map { Location(template: base + $0) }
     }
   }
 
@@ -53,9 +75,13 @@ struct SchemaLocations {
       return nil
     }
 
-    for template in templates {
-      let place = try Self.expanded(
+    func expanded(_ template: String) throws(Failure) -> String {
+      try Self.expanded(
         template, group: String(group), version: String(version), kind: String(kind.kind))
+    }
+
+    for location in locations {
+      let place = try expanded(location.template)
       let address = HTTPAddress(place)
       do {
         let found =
@@ -63,7 +89,13 @@ struct SchemaLocations {
             try Self.contents(of: place)
           }
         guard let found else { continue }
-        return try CatalogSchema(Value(json: found))
+        let schema = try CatalogSchema(Value(json: found))
+        let hasName =
+          try !location.isSingleFile
+          || Self.fileNames.contains {
+            try ("/" + place.lowercased()).hasSuffix("/" + expanded($0))
+          }
+        if schema.describes(kind) ?? hasName { return schema }
       } catch {
         let reason = (error as? SyntaxError)?.message ?? (error as? SourceError)?.message
         // The credentials and the query of a URL may be secret.

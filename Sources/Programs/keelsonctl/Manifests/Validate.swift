@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
-internal import KeelsonKinds
 internal import KeelsonKubernetesConnection
 internal import KeelsonManifestRepositories
 internal import KeelsonManifests
@@ -18,12 +17,12 @@ struct Validate: AsyncParsableCommand {
     usage: "keelsonctl validate [options] -f <file|folder|->",
     discussion: """
       It runs the server's own code: schemas, defaults, the rules of each kind, CRDs with their \
-      CEL rules, LimitRanges, Pod Security and admission policies. Namespaces, service accounts \
-      and classes that the input lacks are assumed to exist.
+      CEL rules, LimitRanges, Pod Security and admission policies. Service accounts and \
+      classes that the input lacks are assumed to exist.
 
-      A repository is read as Flux or Argo CD would apply it, and the objects of each cluster are \
-      checked together. Helm charts and the files of other tools are skipped. The summary says \
-      what was not checked, and why.
+      A repository is built and applied as Flux or Argo CD would, and the objects of each cluster \
+      are checked together, with their references. Helm charts and the files of other tools \
+      are skipped. The summary says what was not checked, and why.
 
       The exit code is 0 if all objects are valid, 1 if some are not, and 2 if it could not run.
       """,
@@ -49,7 +48,7 @@ struct Validate: AsyncParsableCommand {
 
   @Option(
     valueName: "location",
-    help: "A folder, URL or template with JSON Schemas of custom kinds; may be repeated.",
+    help: "A file, folder, URL or template with JSON Schemas of custom kinds; may be repeated.",
     completion: .directory)
   var schemaLocation: [String] = []
 
@@ -62,14 +61,19 @@ struct Validate: AsyncParsableCommand {
   @Flag(help: "Exit with 1 if objects could not be checked.")
   var failOnUnchecked = false
 
+  @Flag(
+    help:
+      "Fail if Flux or Argo CD needs an object that is in no file, even if a cluster may have it.")
+  var strictReferences = false
+
   @Flag(help: "Print the objects of each cluster with their source files, and check nothing.")
   var render = false
 
   @Option(
     valueName: "version",
-    help: "The release of the cluster that the manifests are for: 1.36 or 1.37.",
-    completion: .list(KubernetesRelease.allCases.map(\.description)))
-  var kubernetesVersion = KubernetesRelease.newest.description
+    help: "The release of the cluster that the manifests are for, from \(TargetRelease.oldest) on.",
+    completion: .list(TargetRelease.all.map(\.description)))
+  var kubernetesVersion = TargetRelease.newest.description
 
   @Option(
     name: [.customShort("o"), .long], valueName: "format",
@@ -88,9 +92,9 @@ struct Validate: AsyncParsableCommand {
     guard let format = ValidationFormat(rawValue: ByteString(output)) else {
       throw Failure.badArguments("--output must be text, json, junit, sarif or github")
     }
-    guard let release = KubernetesRelease(version: ByteString(kubernetesVersion)) else {
-      let known = KubernetesRelease.allCases.map(\.description).joined(separator: " or ")
-      throw Failure.badArguments("--kubernetes-version must be \(known)")
+    guard let release = TargetRelease(version: ByteString(kubernetesVersion)) else {
+      throw Failure.badArguments(
+        "--kubernetes-version must be between \(TargetRelease.oldest) and \(TargetRelease.newest)")
     }
     var options = ValidationOptions(reading: try AtomicRequest(flags: input.query()).options)
     options.release = release
@@ -99,17 +103,25 @@ struct Validate: AsyncParsableCommand {
     let locations = try SchemaLocations(schemaLocation)
 
     let names = try input.names(for: "validate", and: paths)
+    let given = try givenManifests()
     let repository = try reading.read(
-      names, kustomizations: input.kustomize, isRecursive: input.recursive, excluding: input.exclude
-    )
+      names, kustomizations: input.kustomize, isRecursive: input.recursive,
+      excluding: input.exclude,
+      besides: given)
     if render { return try printObjects(of: repository) }
 
-    let validation = try await validation(of: repository, options)
+    let cluster = withCluster ? try kube.connect() : nil
+    let validation = try await validation(of: repository, given, cluster, options)
     var lookUp: ManifestValidation.SchemaLookup?
     if !schemaLocation.isEmpty { lookUp = { try await locations.schema(of: $0) } }
     var findings = try await validation.validate(repository.clusters, schemas: lookUp)
     let objects = findings.summary.objects
     repository.complete(&findings)
+    try await MissingObjects(
+      given: given, cluster: cluster.map { APISource($0) }, isStrict: strictReferences
+    )
+    .report(of: repository, to: &findings)
+
     // A renderer that has failed leaves empty input, which must not pass. A commit hook
     // names its files without -f, and they may all belong to other tools.
     let expectsObjects = repository.expectsObjects || !input.filename.isEmpty
@@ -132,15 +144,21 @@ struct Validate: AsyncParsableCommand {
     }
   }
 
+  /// Reads the files of `--with`, which count whether or not a cluster applies them.
+  private func givenManifests() throws -> Repository {
+    var reading = reading
+    reading.onlyApplied = false
+    return try reading.read(render ? [] : with, isRecursive: true, excluding: input.exclude)
+  }
+
   /// Returns a validation whose cluster has the objects of `--with-cluster` and `--with`.
-  private func validation(of repository: Repository, _ options: ValidationOptions) async throws
-    -> ManifestValidation
-  {
-    let given = try reading.read(with, isRecursive: true, excluding: input.exclude)
+  private func validation(
+    of repository: Repository, _ given: Repository, _ cluster: APIClient?,
+    _ options: ValidationOptions
+  ) async throws -> ManifestValidation {
     var stored: [StoredRecord] = []
     var namespace: ByteString = "default"
-    if withCluster {
-      let client = try kube.connect()
+    if let client = cluster {
       namespace = ByteString(client.namespace ?? "default")
       let clusters = repository.clusters + given.clusters
       stored = try await APISource(client).validationRecords(
@@ -151,6 +169,7 @@ struct Validate: AsyncParsableCommand {
     if input.namespace == nil { options.defaultNamespace = namespace }
     options.hasUnknownValues = repository.hasUnknownValues || given.hasUnknownValues
     options.contextFiles = repository.contextFiles
+    options.appliers = repository.appliers
     let validation = ManifestValidation(
       options, stored: stored, now: { WallClock.seconds },
       random: { SystemRandomNumberGenerator.number })

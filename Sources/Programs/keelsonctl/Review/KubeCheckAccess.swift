@@ -68,7 +68,11 @@ struct KubeCheckAccess: AsyncParsableCommand {
         guard let text = Descriptor.contents(of: accepted) else {
           throw Failure(.error, "it cannot be read")
         }
-        try findings.accept(OrderedValue(yaml: text, limits: DocumentLimits()).value)
+        var document: SourceNode?
+        LoadedFile(name: "", bytes: text).forEachObject { document = document ?? $0 }
+        try findings.accept(
+          OrderedValue(yaml: text, limits: DocumentLimits()).value, named: ByteString(accepted),
+          document)
       } catch let error as SyntaxError {
         throw Failure(.badConnection, "\(accepted):\(error.position): \(error.message)")
       } catch { throw Failure(.badConnection, "\(accepted): \(Failure(error).message)") }
@@ -99,7 +103,8 @@ struct KubeCheckAccess: AsyncParsableCommand {
     let repository = try reading.read(
       manifests.filename, kustomizations: manifests.kustomize, isRecursive: manifests.recursive,
       excluding: exclude)
-    guard repository.errors.isEmpty else { throw Failure(repository.errors) }
+    let errors = repository.errors.filter { !repository.unappliedFiles.contains($0.file) }
+    guard errors.isEmpty else { throw Failure(errors) }
     let clusters = repository.clusters.filter { !repository.input(of: $0).isEmpty }
     try manifests.checkInput(clusters.flatMap(repository.input))
     return try await check(clusters, of: repository)
@@ -109,10 +114,24 @@ struct KubeCheckAccess: AsyncParsableCommand {
   private func check(_ clusters: [ClusterManifests], of repository: Repository) async throws
     -> Findings
   {
+    // A mistake in a file that no cluster applies says nothing about access.
+    var invalidFiles = Set(repository.errors.map(\.file))
     func findings(in group: [Int]) async throws -> Findings {
       let files = group.flatMap { repository.input(of: clusters[$0]) }
-      let source = try await ManifestOptions.source(holding: files, of: repository, in: namespace)
-      return try await ReviewTarget(source).findings()
+      let source = try await ManifestOptions.source(holding: files, of: repository, in: namespace) {
+        guard repository.unappliedFiles.contains($0.file) else { return false }
+        invalidFiles.insert($0.file)
+        return true
+      }
+
+      var findings = try await ReviewTarget(source).findings()
+      if group.contains(where: { repository.isUnapplied(clusters[$0]) }) {
+        findings.isIncomplete = false
+      }
+      findings.locate(
+        in: files, namespace: ByteString(namespace ?? "default"), traced: repository.traced)
+      findings.consider(group.flatMap { repository.charts(in: clusters[$0]) })
+      return findings
     }
 
     var parts: [(cluster: ByteString, findings: Findings)] = []
@@ -142,11 +161,14 @@ struct KubeCheckAccess: AsyncParsableCommand {
         "paths between separate clusters or overlays; if they are one cluster, pipe the output "
           + "of validate --render into check-access -f -")
     }
+    unseen += invalidFiles.sorted().map { "the invalid parts of \($0), which no cluster applies" }
     return Findings(merging: parts, unseen: unseen, rewording: repository.revealed)
   }
 
   private func unseen(in repository: Repository) -> [ByteString] {
-    var omissions = repository.skipped.compactMap(\.omission).filter { $0.cause != .otherTool }
+    var omissions = repository.skipped.compactMap(\.omission).filter {
+      $0.cause != .otherTool && $0.cause != .unapplied
+    }
     for cluster in repository.clusters {
       _ = repository.forEachObject(in: cluster) { object, source, _ in
         guard object["sops"] != nil, object["kind"] != "Secret" else { return }
@@ -156,6 +178,10 @@ struct KubeCheckAccess: AsyncParsableCommand {
 
     var unseen: [ByteString] = omissions.map { "\($0.cause.title): \($0.subject)" }
     unseen += repository.unread.map { "\($0.file): \($0.message)" }
+    let chartCount = repository.clusters.flatMap(repository.charts).count
+    if chartCount > 0 {
+      unseen.append("the objects of \(chartCount) Helm \(chartCount == 1 ? "chart" : "charts")")
+    }
     let variables = repository.unknownVariables.sorted().joined(separator: ", ")
     if !variables.isEmpty { unseen.append("the values of \(variables): give --var NAME=VALUE") }
     return unseen

@@ -118,8 +118,10 @@ struct ManifestOptions: ParsableArguments {
   }
 
   /// Returns a new cluster with the objects of the files.
+  /// - Parameter tolerates: whether an invalid object is left out, instead of failing the command.
   static func source(
-    holding files: [any ManifestFile], of repository: Repository? = nil, in namespace: String?
+    holding files: [any ManifestFile], of repository: Repository? = nil, in namespace: String?,
+    tolerates: (ManifestError) -> Bool = { _ in false }
   ) async throws -> any ObjectSource {
     var options = ValidationOptions()
     options.namespace = namespace.map(ByteString.init)
@@ -127,6 +129,7 @@ struct ManifestOptions: ParsableArguments {
     let validation = ManifestValidation(
       options, now: { WallClock.seconds }, random: { SystemRandomNumberGenerator.number })
     let errors = try await validation.assume(files).map { repository?.traced($0) ?? $0 }
+      .filter { !tolerates($0) }
     guard errors.isEmpty else { throw Failure(errors) }
     let source = StoreSource(validation.context)
     source.traits.isOffline = true

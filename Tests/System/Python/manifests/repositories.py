@@ -84,14 +84,18 @@ class Repository(Case):
     def rendered(self, *words):
         return {item["metadata"]["name"]: item for item in yaml.safe_load_all(self.command("validate", "-R", ".", "--render", *words))}
 
+    def access(self, code):
+        return json.loads(self.command("kube", "check-access", "-R", "-f", ".", "-o", "json", code=code))
+
     def serve(self, responses, tls=None):
-        """Returns the URL of a server with a status and a body for each path, and the list of its requests."""
+        """Returns the URL of a server with a status and a body for each path, or a list of these, and the list of its requests."""
         requests = []
 
         class Handler(BaseHTTPRequestHandler):
             def do_GET(self):
                 requests.append(self.path)
-                status, body = responses.get(self.path, (404, ""))
+                response = responses.get(self.path, (404, ""))
+                status, body = response.pop(0) if isinstance(response, list) else response
                 self.send_response(status)
                 self.send_header("Content-Length", str(len(body)))
                 if status == 302:
@@ -140,12 +144,12 @@ class Reading(Repository):
     def test_substitution(self):
         # The results are those of `flux envsubst`.
         cases = {
-            "$A $${A} $$${A}": "$A ${A} $ab.C.d", "x${UNSET}": "x", "${UNSET:=${A}x} ${UNSET:-d} ${A:+d}": "ab.C.dx d ab.C.d",
+            "$A $${A} $$${A}": "$A ${A} $ab.C.d", "${UNSET:=${A}x} ${UNSET:-d} ${A:+d}": "ab.C.dx d ab.C.d",
             "${#A}": 6, "${A^} ${A^^} ${A,,}": "Ab.C.d AB.C.D ab.c.d", "${A:1} ${A:1:2}": "b.C.d b.",
             "${A#*.} ${A##*.} ${A%.*} ${A%%.*}": "C.d d ab.C ab", "${A/./-} ${A//./-} ${A/#a/-} ${A/%d/-}": "ab-C.d ab-C-d -b.C.d ab.C.-",
             "${B} ${C} ${GIVEN}": "map secret flag"}
         sources = [{"kind": kind, "name": "values"} for kind in ("ConfigMap", "Secret")]
-        disabled = {"name": "b", "labels": {"kustomize.toolkit.fluxcd.io/substitute": "disabled"}}
+        disabled = {"name": "b", "namespace": "default", "labels": {"kustomize.toolkit.fluxcd.io/substitute": "disabled"}}
         self.write({
             "cluster/all.yaml": [flux("shop", "shop", postBuild={"substitute": {"A": "ab.C.d"}, "substituteFrom": sources}),
                                  flux("v", "v")],
@@ -156,7 +160,7 @@ class Reading(Repository):
         self.assertEqual(objects["a"]["spec"], list(cases.values()))
         self.assertEqual(objects["b"]["data"], {"k": "${A}"})
         self.write({"shop/script.yaml": [config_map("c", k="${A[0]}")], "shop/deep.yaml": [config_map("d", k="${A:=" * 10_000)]})
-        self.assert_errors(["-R", "."], {"shop/script.yaml": "${A[0]}", "shop/deep.yaml": "no valid variable"})
+        self.assert_errors(["-R", ".", "--var=GIVEN=flag"], {"shop/script.yaml": "${A[0]}", "shop/deep.yaml": "no valid variable"})
 
     def test_an_unknown_value_hides_no_other_error(self):
         unknown = {"activeDeadlineSeconds": "${N}", "dnsPolicy": "${DNS}", "tolerations": "${LIST}"}
@@ -166,19 +170,19 @@ class Reading(Repository):
 
         def deployment(app):
             spec = {"replicas": "${N}", "selector": {"matchLabels": {"app": app}}, "template": template}
-            return manifest("Deployment", app, apiVersion="apps/v1", spec=spec)
+            return manifest("Deployment", app, "default", apiVersion="apps/v1", spec=spec)
 
-        login = manifest("Secret", "a", type="kubernetes.io/dockerconfigjson", stringData={".dockerconfigjson": "${LIST}"})
+        login = manifest("Secret", "a", "default", type="kubernetes.io/dockerconfigjson", stringData={".dockerconfigjson": "${LIST}"})
         order = {"link": "${LINK}", "mode": "${MODE}"}
         self.write({
             "../schemas/example.test/order_v1.json": ORDER_SCHEMA,
             "cluster/all.yaml": [flux("shop", "shop", postBuild={"substituteFrom": [{"kind": "Secret", "name": "absent"}]}),
                                  namespace("safe", "baseline"), *policy("object.spec.containers.all(c, c.image == 'shop')")],
-            "shop/good.yaml": [pod("${NAME}", **unknown), manifest("Order", "a", spec=order | {"size": 9, "most": "${N}"})],
+            "shop/good.yaml": [pod("${NAME}", "default", **unknown), manifest("Order", "a", spec=order | {"size": 9, "most": "${N}"})],
             "shop/related.yaml": [deployment("${NAME}"), login], "shop/selector.yaml": [deployment("other")],
-            "shop/undecided.yaml": [pod("a", image="${IMAGE}")],
-            "shop/rule.yaml": [pod("b", restartPolicy="Sometimes", **unknown)],
-            "shop/policy.yaml": [pod("c", image="other", **unknown)],
+            "shop/undecided.yaml": [pod("a", "default", image="${IMAGE}")],
+            "shop/rule.yaml": [pod("b", "default", restartPolicy="Sometimes", **unknown)],
+            "shop/policy.yaml": [pod("c", "default", image="other", **unknown)],
             "shop/security.yaml": [pod("${NAME}", "safe", hostPID=True, **unknown)],
             "shop/cel.yaml": [manifest("Order", "b", spec=order | {"size": 9})]})
         report = self.assert_errors(["-R", ".", "--schema-location=../schemas"], {
@@ -194,8 +198,8 @@ class Reading(Repository):
             "clusters/two/all.yaml": [flux("apps", "apps")],
             "rules/kustomization.yaml": {"resources": ["all.yaml"]},
             "rules/all.yaml": [ORDERS, limit, namespace("safe", "baseline"), *policy("object.metadata.name != 'denied'")],
-            "apps/policy.yaml": [pod("denied")], "apps/security.yaml": [pod("a", "safe", hostPID=True)],
-            "apps/limit.yaml": [pod("a", "small")], "apps/order.yaml": [manifest("Order", "a")]})
+            "apps/policy.yaml": [pod("denied", "default")], "apps/security.yaml": [pod("a", "safe", hostPID=True)],
+            "apps/limit.yaml": [pod("a", "small")], "apps/order.yaml": [manifest("Order", "a", "default")]})
         denied = ["apps/policy.yaml", "apps/security.yaml", "apps/limit.yaml"]
         report = self.assert_errors(["-R", "."], dict.fromkeys(denied, "clusters/one"))
         self.assertIn(("example.test/v1/Order", 1), [(group["subject"], group["count"]) for group in report["unchecked"]])
@@ -307,7 +311,7 @@ class Reading(Repository):
                 json.dumps(manifest("PatchTransformer", "a", apiVersion="builtin", path=f"{self.folder}/outside/a.yaml"))]}})
         (self.root / "link.yaml").symlink_to("../outside/a.yaml")
         self.assert_errors(["-R", "."], {
-            "b/a.yaml": "cycle", "two/kustomization.yaml": "cycle", "cluster/typo.yaml": "no folder",
+            "two/kustomization.yaml": "cycle", "cluster/typo.yaml": "no folder",
             "cluster/out.yaml": "leads out", "link.yaml": "leads out",
             **{f"{name}/kustomization.yaml": "outside the repository" for name in ("up", "git", "inline")}})
         self.assertIn("outside the repository", self.command("validate", "-k", "up", code=2))
@@ -360,9 +364,6 @@ class Reading(Repository):
                          [("escalation", ["clusters/one"]), ("missing-role", ["clusters/two"])])
         self.assertIn("accepted.yaml:3:1: ", self.command("kube", "check-access", "-k", "roles", "--accepted=../accepted.yaml", code=2))
 
-    def access(self, code):
-        return json.loads(self.command("kube", "check-access", "-R", "-f", ".", "-o", "json", code=code))
-
     def test_access_is_reviewed_across_the_parts_of_no_cluster(self):
         def role(verb):
             return manifest("Role", "deployer", "shop", rules=[{"apiGroups": [""], "resources": ["pods"], "verbs": [verb]}])
@@ -389,10 +390,6 @@ class Reading(Repository):
         self.assertIn("SOPS", report)
         self.assertIn("paths between", report)
 
-    def test_an_application_set_is_reported(self):
-        self.write({"all.yaml": [manifest("ApplicationSet", "apps", apiVersion="argoproj.io/v1alpha1", spec={})]})
-        self.assertIn("ApplicationSet apps", self.command("validate", "-R", ".", "--ignore-missing-schemas"))
-
     def test_two_sources_with_one_path_both_count(self):
         both = application("shop", "shop")
         source = both["spec"].pop("source")
@@ -401,7 +398,7 @@ class Reading(Repository):
         self.assert_errors(["-R", "."], {"shop/b.yaml": "PodSecurity"})
 
     def test_rules_that_cannot_be_read_are_reported(self):
-        self.write({"cluster/all.yaml": [flux("rules", "rules"), flux("apps", "apps")], "apps/pod.yaml": [pod("a")],
+        self.write({"cluster/all.yaml": [flux("rules", "rules"), flux("apps", "apps")], "apps/pod.yaml": [pod("a", "default")],
                     "rules/all.yaml": policy("false"), "rules/kustomization.yaml": {"resources": ["all.yaml", "gone.yaml"]}})
         self.assertIn("gone.yaml", str(self.report("-R", "apps")["warnings"]))
         self.command("validate", "-R", "apps", "--fail-on-unchecked", code=1)
@@ -448,11 +445,12 @@ class Following(Repository):
             patches = [{"patch": json.dumps(flux("flux-system", path, **spec))}]
             self.write({"cluster/flux-system/kustomization.yaml": {"resources": ["sync.yaml"], "patches": patches}})
 
-        self.write({"cluster/flux-system/sync.yaml": [flux("flux-system", "cluster")], "cluster/a.yaml": [pod("a", dnsPolicy="${P}")]})
+        self.write({"cluster/flux-system/sync.yaml": [flux("flux-system", "cluster")],
+                    "cluster/a.yaml": [pod("a", "default", dnsPolicy="${P}")]})
         patch("cluster", postBuild={"substitute": {"P": "Nope"}})
         for words in ["-R", "."], ["cluster/flux-system/kustomization.yaml"]:
             self.assert_errors(words, {"cluster/a.yaml": "Nope"})
-        self.write({"moved/b.yaml": [pod("b", dnsPolicy="${P}")]})
+        self.write({"moved/b.yaml": [pod("b", "default", dnsPolicy="${P}")]})
         patch("moved", postBuild={"substitute": {"P": "Nope"}})
         self.assert_errors(["-R", "."], {"moved/b.yaml": "Nope"})
 
@@ -476,7 +474,7 @@ class Following(Repository):
     def test_variables_are_substituted_before_they_are_used(self):
         orders = [flux("shop", "shop", postBuild={"substituteFrom": [{"kind": "ConfigMap", "name": "v"}]}),
                   flux("v", "v", postBuild={"substitute": {"Q": "Nope"}})]
-        self.write({"v/v.yaml": [config_map("v", "flux-system", P="${Q}")], "shop/a.yaml": [pod("a", dnsPolicy="${P}")]})
+        self.write({"v/v.yaml": [config_map("v", "flux-system", P="${Q}")], "shop/a.yaml": [pod("a", "default", dnsPolicy="${P}")]})
         for listed in orders, orders[::-1]:
             self.write({"cluster/all.yaml": listed})
             for words in ["-R", "."], ["v/v.yaml"]:
@@ -522,7 +520,7 @@ class Following(Repository):
             self.assert_errors(["-R", "."], {"shop/a.yaml": "hostPID"})
 
     def test_a_second_form_of_an_order_is_reported(self):
-        self.write({"cluster/all.yaml": [flux("one", "one"), flux("two", "two")], "shop/a.yaml": [pod("a")],
+        self.write({"cluster/all.yaml": [flux("one", "one"), flux("two", "two")], "shop/a.yaml": [pod("a", "default")],
                     "one/all.yaml": [flux("shop", "shop")], "two/all.yaml": [flux("shop", "shop", namePrefix="new-")]})
         self.assertIn("a second form", str(self.report("-R", ".")["unchecked"]))
 
@@ -583,12 +581,13 @@ class Following(Repository):
         self.assertIn("b.jsonnet", self.command("validate", "--fail-on-unchecked", "-R", "shop", code=1))
 
     def test_a_hidden_file_in_a_named_folder(self):
-        self.write({"cluster/a.yaml": [flux("shop", "shop")], "shop/a.yaml": [pod("a")], "shop/.b.yaml": [pod("b", dnsPolicy="Nope")]})
+        self.write({"cluster/a.yaml": [flux("shop", "shop")], "shop/a.yaml": [pod("a", "default")],
+                    "shop/.b.yaml": [pod("b", "default", dnsPolicy="Nope")]})
         self.assert_errors(["-R", "shop"], {"shop/.b.yaml": "Nope"})
 
     def test_a_link_that_is_not_read_in_its_folder_is_reported(self):
-        self.write({"one/a.yaml": [flux("shop", "shop")], "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a")],
-                    "two/b.yaml": [pod("b")], "copy/a.yaml": [pod("c")]})
+        self.write({"one/a.yaml": [flux("shop", "shop")], "shop/kustomization.yaml": {"resources": ["a.yaml"]},
+                    "shop/a.yaml": [pod("a", "default")], "two/b.yaml": [pod("b", "default")], "copy/a.yaml": [pod("c", "default")]})
         (self.root / "two/a.yaml").symlink_to("../one/a.yaml")
         (self.root / "copy/kustomization.yaml").symlink_to("../shop/kustomization.yaml")
         self.assertEqual(str(self.report("-R", ".")["warnings"]).count("it is a link"), 2)
@@ -623,14 +622,14 @@ class Following(Repository):
         self.assert_errors(["shop"], {"shop/.b.yaml": "Nope"})
 
     def test_a_named_link_to_a_kustomization(self):
-        self.write({"cluster/a.yaml": [flux("copy", "copy")], "copy/a.yaml": [pod("a", dnsPolicy="Nope")],
-                    "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a")]})
+        self.write({"cluster/a.yaml": [flux("copy", "copy")], "copy/a.yaml": [pod("a", "default", dnsPolicy="Nope")],
+                    "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a", "default")]})
         (self.root / "copy/kustomization.yaml").symlink_to("../shop/kustomization.yaml")
         self.assert_errors(["copy/kustomization.yaml"], {"copy/a.yaml": "Nope"})
 
     def test_a_hidden_policy_outside_the_input(self):
         self.write({"cluster/a.yaml": [flux("rules", "rules"), flux("shop", "shop")],
-                    "rules/.a.yaml": policy("false"), "shop/a.yaml": [pod("a")]})
+                    "rules/.a.yaml": policy("false"), "shop/a.yaml": [pod("a", "default")]})
         self.assert_errors(["shop/a.yaml"], {"shop/a.yaml": "denied"})
 
     def test_a_named_file_in_a_submodule(self):
@@ -639,7 +638,7 @@ class Following(Repository):
 
     def test_a_file_that_argo_cd_does_not_render(self):
         self.write({"cluster/a.yaml": [application("shop", "shop")],
-                    "shop/a.yaml": "# +argocd:skip-file-rendering\n" + text([pod("a", dnsPolicy="Nope")])})
+                    "shop/a.yaml": "# +argocd:skip-file-rendering\n" + text([pod("a", "default", dnsPolicy="Nope")])})
         self.assertRegex(str(self.report("-R", ".")["unchecked"]), "other-source.*shop/a.yaml")
         self.assert_errors(["shop/a.yaml"], {"shop/a.yaml": "Nope"})
         self.write({"cluster/a.yaml": [flux("shop", "shop")]})
@@ -656,7 +655,7 @@ class Following(Repository):
         self.assertEqual(self.report("shop/a.yaml")["unknownVariables"], ["LEVEL"])
 
     def test_invalid_rules_outside_the_input_are_reported(self):
-        self.write({"cluster/a.yaml": [flux("shop", "shop")], "shop/a.yaml": [pod("a")],
+        self.write({"cluster/a.yaml": [flux("shop", "shop")], "shop/a.yaml": [pod("a", "default")],
                     "shop/rules.yaml": policy("1 +"), "shop/unrelated.yaml": [config_map("A")]})
         warnings = self.report("shop/a.yaml", "--fail-on-unchecked")["warnings"]
         self.assertEqual([warning["file"] for warning in warnings], ["shop/rules.yaml"])
@@ -679,9 +678,11 @@ class Following(Repository):
         self.assertEqual(self.report("-R", ".")["unchecked"], [])
 
     def test_settings_that_are_ignored_are_reported(self):
-        self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
+        self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a", "default")])],
+                    "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
-                    "shop/a.yaml": [pod("a")], "shop/.argocd-source.yaml": {"kustomize": {"namePrefix": "new-"}}})
+                    "shop/a.yaml": [pod("a", "default")], "shop/.argocd-source.yaml": {"kustomize": {"namePrefix": "new-"}},
+                    ".sourceignore": ".argocd-source.yaml\n"})
         unchecked = str(self.report("-R", ".")["unchecked"])
         for setting in "patchesStrategicMerge", ".argocd-source.yaml of", "ResourceSet apps":
             self.assertIn(setting, unchecked)

@@ -353,10 +353,7 @@ class Paths(Case):
         self.assertIn("top/below\n", cluster.attempt("kube", "check-access", "-f", self.folder / "top").stderr)
 
         [run] = json.loads(check("-o", "sarif", accepted=[path]).stdout)["runs"]
-        results = [(each["ruleId"], each["level"], each.get("suppressions")) for each in run["results"]]
-        self.assertEqual(
-            results, [("wildcard", "note", []), ("escalation", "error", [{"kind": "external", "justification": path["reason"]}])]
-        )
+        self.assertEqual([(each["ruleId"], each["level"]) for each in run["results"]], [("wildcard", "note")])
         self.assertEqual(run["results"][0]["locations"][0]["physicalLocation"]["artifactLocation"]["uri"], f"file://{files}")
 
         # The administrator of a namespace can become cluster-admin, but cannot see that.

@@ -1,15 +1,15 @@
-internal import KeelsonDocuments
-internal import KeelsonPrimitives
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// The CRDs of the group `keelson.dev`, and the ClusterRoles for them.
 ///
 /// No object names a target or a key. Otherwise the right to create one would be the right to send every Secret anywhere.
-enum JobManifests {
-  static let group = "keelson.dev"
+package enum JobManifests {
+  package static let group = "keelson.dev"
   /// The annotation with a digest of the manifest, by which a new release finds what to update.
-  static let digestAnnotation = "keelson.dev/manifest"
+  package static let digestAnnotation = "keelson.dev/manifest"
 
-  static let crds = [
+  package static let crds = [
     crd(
       "BackupSchedule", "backupschedules",
       "When full backups are taken, and which are kept. The one named default stands for the server's flags.",
@@ -77,7 +77,7 @@ enum JobManifests {
   ]
 
   /// Schedules and the compaction policy can delete data, so only the last role may change them.
-  static let roles = [
+  package static let roles = [
     role("viewer", writes: []), role("operator", writes: ["backups", "restoredrills"]),
     role("admin", writes: crds.map { $0.string("spec", "names", "plural") }),
   ]
