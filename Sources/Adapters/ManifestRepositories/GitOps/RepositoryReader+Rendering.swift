@@ -160,7 +160,7 @@ extension RepositoryReader {
 
   func noteUnfollowed(_ path: String) {
     result.gapCount += 1
-    if !isExcluded(path) { result.unfollowed.insert(path) }
+    if !isExcluded(path), !isInput(path) { result.unfollowed.insert(path) }
   }
 
   private func noteLinks(usedBy root: Kustomization, _ parts: FileIndex.Parts) {

@@ -20,10 +20,10 @@ struct ClusterContents {
   private static let preinstalled =
     ["default", "kube-system", "kube-public", "kube-node-lease", "flux-system"].map {
       ObjectName("Namespace", $0)
-    } + [
-      ObjectName("GitRepository", "flux-system", in: "flux-system"),
-      ObjectName("AppProject", "default"),
-    ]
+    } + [ObjectName("AppProject", "default")]
+
+  /// The source that Flux's installers create. It may also be of another kind.
+  private static let bootstrapSource = ObjectName("GitRepository", "flux-system", in: "flux-system")
 
   /// Reports the references of the input that lead nowhere, or in a circle.
   func check(in reader: RepositoryReader) {
@@ -77,6 +77,8 @@ struct ClusterContents {
     let sources = roots.flatMap { Reference.all(in: $0.object) }.map(\.target).filter(\.isSource)
     let byUse = Dictionary(grouping: sources, by: \.self).values
       .sorted { ($1.count, $0[0].title) < ($0.count, $1[0].title) }
+    let own = byUse.map { $0[0] }.first { $0.path == Self.bootstrapSource.path }
+    names.insert([own ?? Self.bootstrapSource])
     for uses in byUse where names.suggestions(for: uses[0]).isEmpty {
       names.insert([uses[0]])
     }

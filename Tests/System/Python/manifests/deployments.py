@@ -188,6 +188,14 @@ class References(Deployments):
         self.assertIn("no Kustomization flux-system/database", str(self.warnings(*ALL)))
         self.assert_errors([*ALL, "--strict-references"], {"cluster/orders.yaml": "database"})
 
+    def test_an_installer_creates_the_first_source(self):
+        order = flux("shop", "shop")
+        order["spec"]["sourceRef"]["kind"] = "OCIRepository"
+        self.write({"cluster/a.yaml": [order]})
+        self.assert_clean(*ALL)
+        self.write({"cluster/b.yaml": [flux("mail", "mail", source="flux-sytem")], "cluster/a.yaml": [flux("shop", "shop")]})
+        self.assertIn("did you mean flux-system/flux-system?", str(self.warnings(*ALL)))
+
     def test_a_folder_that_is_applied_by_hand_may_belong_to_another_cluster(self):
         self.write(bootstrap(flux("shop", "shop")) | {"extras/a.yaml": [flux("mail", "mail", dependsOn=[{"name": "shop"}])]})
         self.assertEqual([file for file, _ in self.warnings(*ALL)], ["extras/a.yaml"])

@@ -111,7 +111,8 @@ class App:
             {"resources": {"limits": {"cpu": 1}}}, {"resources": {"limits": {"memory": "1GB"}}}, {"args": None}]))
 
     def edit_annotation(self):
-        self.map["metadata"][self.rng.choice(["labels", "annotations"])] = {"a": self.rng.choice([80, True, "text"])}
+        # Not labels: `flux build` quotes such a value, but the controller drops all labels of the object, so validate reports it.
+        self.map["metadata"]["annotations"] = {"a": self.rng.choice([80, True, "text"])}
 
     def edit_api_version(self):
         self.deployment["apiVersion"] = self.rng.choice(["apps/v1beta1", "v1", "extensions/v1"])
