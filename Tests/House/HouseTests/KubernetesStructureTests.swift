@@ -25,6 +25,7 @@ struct KubernetesStructureTests {
     "NodeTokenRules": "`boundObjectRef.kind`", "TokenRequest": "`boundObjectRef.kind`",
     "Webhook": "the configuration's own `kind`", "ObjectDifference": "the manifest's own `kind`",
     "ReleaseHook": "the manifest's own `kind`",
+    "TargetRelease+Additions": "none: it is a generated table of kinds",
   ]
 
   private static let kindModules = [

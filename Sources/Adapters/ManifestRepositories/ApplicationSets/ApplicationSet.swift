@@ -26,7 +26,8 @@ struct ApplicationSet {
   private let templates: ParameterTemplates
 
   /// Returns nil for an object of another kind.
-  init?(_ object: RenderedObject, in checkout: Checkout) {
+  /// - Parameter url: that of the checkout, in the form of `Sync.normalized`, if it is known.
+  init?(_ object: RenderedObject, in checkout: Checkout, at url: ByteString? = nil) {
     guard object.value["kind"] == "ApplicationSet",
       object.value.string("apiVersion").hasPrefix("argoproj.io/")
     else { return nil }
@@ -35,7 +36,7 @@ struct ApplicationSet {
     templates = ParameterTemplates(of: spec)
 
     let title: ByteString = "ApplicationSet \(object.value.string("metadata", "name"))"
-    var generators = Generators(templates, near: object.origin, in: checkout)
+    var generators = Generators(templates, near: object.origin, in: checkout, at: url)
     for (index, entry) in spec.list("generators").enumerated() {
       let field: ByteString = "spec.generators[\(index)]"
       do throws(Problem) {

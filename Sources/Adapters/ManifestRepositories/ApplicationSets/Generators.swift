@@ -17,9 +17,13 @@ struct Generators {
   private let templates: ParameterTemplates
   /// The folders that may be the root of the repository, the outermost first.
   private let roots: [String]
+  private let url: ByteString?
 
-  init(_ templates: ParameterTemplates, near file: String, in checkout: Checkout) {
+  init(
+    _ templates: ParameterTemplates, near file: String, in checkout: Checkout, at url: ByteString?
+  ) {
     self.templates = templates
+    self.url = url
     let above = Paths.ancestry(of: Paths.parent(of: file), upTo: checkout.root)
     roots = checkout.isGit ? [checkout.root] : above.reversed()
   }
@@ -92,6 +96,12 @@ struct Generators {
   {
     let wantsFolders = !git.list("directories").isEmpty
     let entries = git.list(wantsFolders ? "directories" : "files")
+    // Without the URL of the checkout, only a folder that it has shows that it is the one meant.
+    let isOwn =
+      url.map { $0 == Sync.normalized(url: git.string("repoURL")) }
+      ?? entries.contains { Sync.steps(of: $0.string("path")).first?.contains("*") == false }
+    guard isOwn else { throw .unsupported("its Git generator may read another repository") }
+
     let found = roots.lazy.map {
       (root: $0, paths: Self.paths(matching: entries, in: $0, wantsFolders))
     }

@@ -139,6 +139,10 @@ struct GoTemplate {
     }
 
     private func call(_ name: ByteString, _ operands: [Operand]) throws(Problem) -> Value {
+      // This is how a template without goTemplate names a parameter.
+      if operands.isEmpty, variables[0].value[ByteString(name.prefix { $0 != "." })] != nil {
+        throw .invalid("a Go template has no function \(name); write .\(name) for the parameter")
+      }
       var arguments: [Value] = []
       for operand in operands {
         let value = try evaluate(operand)

@@ -22,7 +22,10 @@ struct BuildRules {
   func checkSource(in folder: String) {
     guard !sync.isFlux, isSelected else { return }
     let types = sync.sourceTypes
-    if types.count > 1 {
+    if sync.spec.string("path").hasPrefix("/") {
+      result.reject(
+        sync.object, at: sync.field("path"), "Argo CD refuses a path that starts with /")
+    } else if types.count > 1 {
       let names = types.joined(separator: " and ")
       result.reject(
         sync.object, at: sync.field(types[1]), "Argo CD refuses a source with both \(names)")
@@ -30,14 +33,16 @@ struct BuildRules {
       let message: ByteString =
         "Argo CD runs kustomize for this source, but its folder has no kustomization"
       result.reject(sync.object, at: sync.field("kustomize"), message)
+    } else if types == ["helm"], !Paths.isFile(folder + "/Chart.yaml") {
+      let message: ByteString =
+        "Argo CD runs Helm for this source, but its folder has no Chart.yaml"
+      result.reject(sync.object, at: sync.field("helm"), message)
     }
   }
 
-  /// - Parameter patterns: the `ignore` of Flux's GitRepository.
-  func checkFiles(of root: Kustomization, ignoring patterns: ByteString) {
-    // What an archive holds is not known.
-    if sync.hasPackedSource { return }
-    for file in root.otherFiles where counts(file) && fails(onOtherFile: file) {
+  /// - Parameter files: those that the source has; nil for an archive whose contents are not known.
+  func checkFiles(of root: Kustomization, in files: SourceFiles?) {
+    for file in root.otherFiles where files != nil && counts(file) && fails(onOtherFile: file) {
       let (tool, remedy) =
         sync.isFlux
         ? ("Flux", "list it in .sourceignore") : ("Argo CD", "list it in directory.exclude")
@@ -54,9 +59,23 @@ struct BuildRules {
       $0.folder != root.folder
     }
 
+    if isSelected, parts.all.isEmpty, let reason = reasonForAbsence(of: root.folder, in: files) {
+      result.reject(
+        sync.object, at: sync.field("path"), "\(result.name(of: root.folder)) \(reason)")
+    }
+
     for source in [root] + inner where index.kustomization(at: source.path) != nil {
+      if sync.isFlux, counts(source.path), !source.content.list("helmCharts").isEmpty {
+        let position = PathFile(path: source.path).objects.first?.position(of: "helmCharts")
+        result.reject(
+          source.path, at: position ?? .start,
+          "Flux fails to build \(sync.title), because it does not run Helm for helmCharts; use a HelmRelease"
+        )
+      }
       for (path, _) in index.references(of: source) where counts(source.path) || counts(path) {
-        guard let reason = reasonNotToLoad(path, from: source, ignoring: patterns) else { continue }
+        let reason =
+          sync.isFlux ? reasonForAbsence(of: path, in: files) : reasonNotToLoad(path, from: source)
+        guard let reason else { continue }
         let position = source.position { source.resolve($0) == path }
         result.reject(source.path, at: position, "\(result.name(of: path)) \(reason)")
       }
@@ -83,21 +102,16 @@ struct BuildRules {
     return documents.contains { $0["kind"]?.string != nil } || signs.allSatisfy(text.contains)
   }
 
-  private func reasonNotToLoad(
-    _ path: String, from source: Kustomization, ignoring patterns: ByteString
-  )
-    -> ByteString?
-  {
-    if sync.isFlux {
-      let file = reader.index.kustomization(in: path)?.path ?? path
-      guard reader.checkout.isGit,
-        SourceIgnore(in: Paths.parent(of: file), reader.checkout, adding: patterns).contains(file)
-      else { return nil }
-      return """
-        is missing when Flux builds \(sync.title), because .sourceignore, the ignore of its \
-        GitRepository or their defaults exclude it
-        """
-    }
+  private func reasonForAbsence(of path: String, in files: SourceFiles?) -> ByteString? {
+    guard sync.isFlux, reader.checkout.isGit else { return nil }
+    let file =
+      reader.index.kustomization(in: path)?.path
+      ?? (Paths.isFolder(path) ? path + "/kustomization.yaml" : path)
+    return files?.reasonForAbsence(of: file, in: reader.checkout)
+      .map { "is missing when Flux builds \(sync.title), because \($0)" }
+  }
+
+  private func reasonNotToLoad(_ path: String, from source: Kustomization) -> ByteString? {
     guard reader.toolSettings.restrictsLoading, !Paths.isWithin(path, source.folder),
       Paths.isFile(path)
     else { return nil }
@@ -137,7 +151,8 @@ struct BuildRules {
     let message: ByteString = """
       Flux fails to build \(sync.title), because the variable \(first) is not defined\(others); \(remedy)
       """
-    result.reject(item.object, at: field ?? "", message)
+    result.undefinedVariables.formUnion(names)
+    result.reject(item.object, at: field ?? "", having: "${\(first)", message)
   }
 
   // MARK: Objects

@@ -51,9 +51,11 @@ struct ClusterSources {
         unsubstituted.insert(key)
       }
     case "ArtifactGenerator":
+      let isLocal = object.list("spec", "sources").allSatisfy { $0["name"] == "flux-system" }
       for artifact in object.list("spec", "artifacts") {
-        artifacts["ExternalArtifact/\(namespace)/\(artifact.string("name"))"] = artifact.list(
-          "copy")
+        let key: ByteString = "ExternalArtifact/\(namespace)/\(artifact.string("name"))"
+        artifacts[key] = artifact.list("copy")
+        if isLocal { local.insert(Sync.revision(of: key)) }
       }
     default: break
     }
@@ -69,8 +71,19 @@ struct ClusterSources {
 
   // MARK: Repositories
 
+  /// Returns nil if the source is an archive whose contents are not known.
+  func files(of sync: Sync) -> SourceFiles? {
+    if let copies = artifacts[sync.source] { return SourceFiles(copied: copies.map(Self.origin)) }
+    return sync.hasPackedSource ? nil : SourceFiles(ignored: ignorePatterns(of: sync))
+  }
+
+  /// Returns the path that a copy operation reads. It begins with an alias, like its destination.
+  private static func origin(of copy: Value) -> [Substring] {
+    Sync.steps(of: copy.string("from")).dropFirst().prefix { !$0.contains("*") }.map(\.self)
+  }
+
   /// Returns the `ignore` of an order's GitRepository. `flux bootstrap` puts both into one file.
-  func ignorePatterns(of sync: Sync) -> ByteString {
+  private func ignorePatterns(of sync: Sync) -> ByteString {
     guard sync.isFlux else { return "" }
     if let source = objects[sync.source] { return source.string("spec", "ignore") }
     guard sync.hasBootstrapSource, sync.name == "flux-system" else { return "" }
@@ -101,11 +114,13 @@ struct ClusterSources {
     if sync.hasBootstrapSource || isLocal(sync) && artifacts[sync.source] == nil {
       return sync.path
     }
-    for copy in artifacts[sync.source] ?? [] {
-      // Both paths begin with an alias.
-      let from = Sync.steps(of: copy.string("from")).dropFirst().prefix { !$0.contains("*") }
-      let to = Sync.steps(of: copy.string("to")).dropFirst()
-      if sync.path.starts(with: to) { return Array(from + sync.path.dropFirst(to.count)) }
+    if let copies = artifacts[sync.source] {
+      let destinations = copies.map { Sync.steps(of: $0.string("to")).dropFirst() }
+      for (copy, destination) in zip(copies, destinations) where sync.path.starts(with: destination)
+      {
+        return Self.origin(of: copy) + sync.path.dropFirst(destination.count)
+      }
+      guard destinations.contains(where: { $0.starts(with: sync.path) }) else { return nil }
     }
     if let own = url(of: sync), let parentURL, own != parentURL { return nil }
     // Every repository has a root, so finding that folder proves nothing.

@@ -107,7 +107,7 @@ final class ClusterWalk {
   private func register(_ found: [Item], appliedBy parent: Step?) {
     let cluster = parent?.destination ?? ""
     let ancestors = parent.map { $0.ancestors + [$0.sync] } ?? []
-    for item in found.flatMap({ [$0] + generated(by: $0) }) {
+    for item in found.flatMap({ [$0] + generated(by: $0, appliedBy: parent) }) {
       sources[cluster, default: ClusterSources()].add(item, isSubstituted: true)
       if let namespace = ManagedNamespace(of: item) {
         namespaces[namespace.application.destination ?? cluster, default: []].append(namespace)
@@ -132,8 +132,10 @@ final class ClusterWalk {
   }
 
   /// Returns the Applications of an ApplicationSet.
-  private func generated(by item: Item) -> [Item] {
-    guard !item.isOutline, let set = ApplicationSet(item.object, in: reader.checkout) else {
+  private func generated(by item: Item, appliedBy parent: Step?) -> [Item] {
+    let url = parent.flatMap { visibleSources(for: $0).url(of: $0.sync) }
+    guard !item.isOutline, let set = ApplicationSet(item.object, in: reader.checkout, at: url)
+    else {
       return []
     }
     reader.result.generated[item.object.value] = set.applications
@@ -142,7 +144,12 @@ final class ClusterWalk {
     }
 
     let isSelected = item.isSelected || set.parameterFiles.contains(where: reader.isInput)
-    for error in set.errors where isSelected && role == .root {
+    // A new folder can give an Application an invalid name.
+    lazy var hasInput = set.applications.flatMap(Sync.all(in:)).contains { sync in
+      guard let folder = reader.folder(at: sync.path, for: sync) else { return false }
+      return reader.selected.contains { Paths.isWithin($0, folder) }
+    }
+    for error in set.errors where (isSelected || hasInput) && role == .root {
       reader.result.reject(item.object, at: error.field, error.message)
     }
     return set.applications.map { Item(object: $0, isSelected: isSelected) }
@@ -249,9 +256,9 @@ final class ClusterWalk {
     }
 
     let isSelected = step.isSelected || visibleSources(for: step).hasSelectedVariables(of: sync)
-    let patterns = visibleSources(for: step).ignorePatterns(of: sync)
-    let root = reader.index.kustomization(for: sync, in: folder, ignoring: patterns)
-    if !step.isOutline { rules?.checkFiles(of: root, ignoring: patterns) }
+    let files = visibleSources(for: step).files(of: sync)
+    let root = reader.index.kustomization(for: sync, in: folder, ignoring: files?.ignored ?? "")
+    if !step.isOutline { rules?.checkFiles(of: root, in: files) }
     if sync.isDirectory, let ignored = reader.index.kustomization(in: folder) {
       // Rendering it too would check the same files again, without their cluster.
       let taken = Set(reader.index.parts(of: root).all + [ignored.path])
@@ -262,8 +269,8 @@ final class ClusterWalk {
     noteSources(of: step, root)
     if step.isOutline {
       // After a failed build, the input among these files is still checked, on its own.
-      let files = reader.index.parts(of: root).all
-      if !files.contains(where: reader.isInput) { reader.consumed.formUnion(files) }
+      let parts = reader.index.parts(of: root).all
+      if !parts.contains(where: reader.isInput) { reader.consumed.formUnion(parts) }
       return reader.outline(of: root, for: sync)
     }
     return try reader.render(root, isSelected: isSelected && !reader.isExcluded(folder), for: sync)

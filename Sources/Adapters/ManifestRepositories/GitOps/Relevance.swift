@@ -21,9 +21,9 @@ final class Relevance {
   private var depth = 0
 
   private static let ruleKinds: Set<ByteString> = [
-    "ApplicationSet", "ArtifactGenerator", "CustomResourceDefinition", "GitRepository",
-    "LimitRange",
-    "Namespace", "PriorityClass", "RuntimeClass",
+    "AppProject", "ApplicationSet", "ArtifactGenerator", "CustomResourceDefinition",
+    "GitRepository",
+    "LimitRange", "Namespace", "PriorityClass", "RuntimeClass",
   ]
   /// The fields with which a patch can send an order to other files.
   private static let pathFields: [ByteString] = ["path", "components", "source", "sources"]
@@ -58,6 +58,7 @@ final class Relevance {
   {
     let needsAll =
       affected.isSuperset(of: parts.resources) && !affected.isEmpty
+      || !reader.result.options.allowsOutlines
       || reader.result.options.fetchesRemoteBases || index.hasParameters
       || !index.namespaceFiles.isDisjoint(with: parts.all)
       // An outline lacks the objects of plugins.

@@ -17,6 +17,8 @@ package final class Repository {
     package var toolSettings = ToolSettings()
     /// Whether a policy from elsewhere has parameters, which any object of the repository may be.
     package var hasPolicyParameters = false
+    /// Whether an `Outline` may stand for the builds that the input has no part in.
+    var allowsOutlines = true
 
     package init() {}
   }
@@ -55,6 +57,8 @@ package final class Repository {
   var chartApplications: Set<Value> = []
   /// Counts each time that objects are left out, even if the reason has been reported before.
   var gapCount = 0
+  /// The variables that have been reported as errors.
+  var undefinedVariables: Set<ByteString> = []
   /// The input that has no file, by name.
   private var streams: [ByteString: any ManifestFile] = [:]
   private var streamTitles: [ByteString: DocumentTitles] = [:]
@@ -70,7 +74,20 @@ package final class Repository {
 
   /// - Parameter paths: regular files and folders.
   /// - Parameter others: input that has no place in a repository, such as standard input.
-  package init(_ paths: [String], and others: [any ManifestFile] = [], _ options: Options)
+  package static func read(_ paths: [String], and others: [any ManifestFile], _ options: Options)
+    throws(ManifestSearch.Failure) -> Repository
+  {
+    let repository = try Repository(paths, and: others, options)
+    // An outline ignores patches, so it must not be the only evidence of an error.
+    guard repository.missingObjects.contains(where: { $0.isCertain && $0.reliesOnOutlines }) else {
+      return repository
+    }
+    var options = options
+    options.allowsOutlines = false
+    return try Repository(paths, and: others, options)
+  }
+
+  private init(_ paths: [String], and others: [any ManifestFile], _ options: Options)
     throws(ManifestSearch.Failure)
   {
     self.options = options
@@ -234,8 +251,16 @@ package final class Repository {
     if reported.insert(error).inserted { rejections.append((error, nil)) }
   }
 
-  func reject(_ object: RenderedObject, at field: ByteString, _ message: ByteString) {
-    let error = error(in: object, at: field, message)
+  /// - Parameter text: what the field has in its source. A patch or a generator may have put it there.
+  func reject(
+    _ object: RenderedObject, at field: ByteString, having text: ByteString? = nil,
+    _ message: ByteString
+  ) {
+    var error = error(in: object, at: field, message)
+    if let text, let source = object.source(ofText: text, near: field, read: documents) {
+      error.file = name(of: source.file)
+      error.position = source.position
+    }
     if reported.insert(error).inserted { rejections.append((error, object)) }
   }
 
@@ -333,6 +358,9 @@ package final class Repository {
       return notice
     }
     findings.warnings = findings.warnings.map(traced) + warnings + unread + unappliedPodSecurity()
+    // The remedies of the summary would only hide what has been reported as an error.
+    let rejected = Set(rejections.map(\.error.file))
+    let skipped = skipped.filter { $0.omission?.cause != .otherTool || !rejected.contains($0.file) }
     findings.skipped = findings.skipped.map(traced) + skipped
     for (index, valid) in findings.valid.enumerated() {
       guard let object = rendered[valid.file] else { continue }
@@ -342,7 +370,7 @@ package final class Repository {
     findings.summary.skipped += skipped.count
     findings.summary.failed += errors.count
     findings.renderFailures += errors.count
-    findings.unknownVariables = unknownVariables.sorted()
+    findings.unknownVariables = unknownVariables.subtracting(undefinedVariables).sorted()
   }
 
   /// An object that Flux or Argo CD would refuse does not count as valid.

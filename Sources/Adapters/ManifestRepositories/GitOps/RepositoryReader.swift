@@ -203,7 +203,10 @@ final class RepositoryReader {
       .reversed()
     let named = above.filter(selection.folders.contains)
     var roots = checkout.isGit ? [checkout.root] + named : named
-    if sync.hasPackedSource || !checkout.isGit { roots += above }
+    // The ArtifactGenerator of an artifact tells where its files come from.
+    let mayBeSubfolder =
+      sync.hasPackedSource && sync.spec[path: "sourceRef", "kind"] != "ExternalArtifact"
+    if mayBeSubfolder || !checkout.isGit { roots += above }
     let suffix = "/" + path.joined(separator: "/")
     return roots.compactMap { Paths.canonical($0 + suffix) }.first(where: Paths.isFolder)
   }

@@ -81,7 +81,11 @@ struct Sync {
   }
 
   /// The source, with the revision that an Application takes from it.
-  var revision: ByteString { "\(source) \(spec.string("targetRevision", or: "HEAD"))" }
+  var revision: ByteString { Self.revision(of: source, at: spec.string("targetRevision")) }
+
+  static func revision(of source: ByteString, at target: ByteString = "") -> ByteString {
+    "\(source) \(target.isEmpty ? "HEAD" : target)"
+  }
 
   /// `KIND/NAMESPACE/NAME` of the ConfigMaps and Secrets that hold its variables.
   var variableKeys: [ByteString] {

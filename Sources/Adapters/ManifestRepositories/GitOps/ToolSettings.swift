@@ -13,6 +13,8 @@ package struct ToolSettings {
   var mayAddDecryption = false
   /// Whether an undefined variable stops a Kustomization. Otherwise it is empty.
   var hasStrictVariables = true
+  /// Whether AppProjects inherit the rights of others.
+  var hasGlobalProjects = false
 
   private static let mutatingPolicies: [ByteString] = [
     "patchStrategicMerge", "kind: MutatingPolicy", "kind: MutatingAdmissionPolicy", "kind: Assign",
@@ -25,6 +27,7 @@ package struct ToolSettings {
     if Self.sets("LoadRestrictionsNone", in: text), text.contains("kustomize.buildOptions") {
       restrictsLoading = false
     }
+    if Self.sets("globalProjects:", in: text) { hasGlobalProjects = true }
     // This chart exists to give all Kustomizations the same variables.
     if Self.sets("kustomize-mutating-webhook", in: text) { mayAddVariables = true }
 

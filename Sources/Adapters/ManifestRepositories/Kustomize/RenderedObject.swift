@@ -38,6 +38,23 @@ struct RenderedObject {
     return source(of: root?.position(of: field) ?? .start, read: read)
   }
 
+  /// Returns the line with a text in the source of a field, or else in a patch or a generator's input.
+  func source(ofText text: ByteString, near field: ByteString, read: (String) -> [SourceNode])
+    -> (file: String, position: Position)?
+  {
+    let traced = source(ofField: field, read: read)
+    for file in [traced.file] + patches {
+      let contents = ByteString(decoding: PathFile(path: file).contents ?? [])
+      let start = file == traced.file ? traced.position.line : 1
+      let lines = contents.split(separator: "\n", omittingEmptySubsequences: false).enumerated()
+      for (index, line) in lines where index + 1 >= start && ByteString(line).contains(text) {
+        let before = ByteString(line).split(separator: text, omittingEmptySubsequences: false)[0]
+        return (file, Position(line: index + 1, column: before.count + 1))
+      }
+    }
+    return nil
+  }
+
   /// Returns the source of a position in the object's JSON, or else that of the nearest field.
   /// - Parameter read: returns the documents of a file.
   func source(of position: Position, read: (String) -> [SourceNode])

@@ -33,31 +33,107 @@ struct ClusterContents {
           Item(object: $0, isSelected: item.isSelected)
         }
     }
-    let present = names(of: items)
-    reader.appliedNames.insert(present.all)
-    // An object whose name is unknown, or that a ResourceSet generates, may be the missing one.
-    let uncertainKinds = Set(
-      present.all.filter { $0.path.contains(UnknownValues.marker) }.map(\.kind))
-    let hasResourceSet = items.contains { $0.object.value["kind"] == "ResourceSet" }
-
-    for references in missingReferences(of: items, among: present) {
-      let first = references[0]
-      let target = first.target
-      let isCertain =
-        isComplete && target.isOfFlux && !hasResourceSet && !uncertainKinds.contains(target.kind)
-      let others: ByteString = references.count > 1 ? " (\(references.count) references)" : ""
-      let message: ByteString = """
-        \(first.field): the repository gives this cluster no \(target.title)\(others)\
-        \(hint(for: target, among: present, reader))
-        """
-      reader.result.missingObjects.append(
-        MissingObject(
-          name: target, isCertain: isCertain, mayShareCluster: !appliesItself, isRemote: isRemote,
-          message: reader.result.error(in: first.owner, at: first.field, message)))
-    }
-
+    checkReferences(among: items, reader)
+    checkApplications(among: items, reader)
     for cycle in DependencyCycle.all(in: items) {
       reader.result.reject(cycle.reference.owner, at: cycle.reference.field, cycle.message)
+    }
+  }
+
+  private func checkReferences(among items: [Item], _ reader: RepositoryReader) {
+    let present = names(of: items)
+    reader.appliedNames.insert(present.all)
+    let certainKinds = kindsThatAreComplete(in: items, present)
+    let hasOutlines = items.contains(where: \.isOutline)
+    let creation = CreationOrder(of: items)
+
+    var missing: [(reference: Reference, reason: ByteString, isCertain: Bool)] = []
+    var owners: [ObjectName: Set<Value>] = [:]
+    for (reference, user) in references(of: items, certainKinds) {
+      let target = reference.target
+      let reason: ByteString
+      if !present.contains(target) {
+        reason = "the repository gives this cluster no \(target.title)"
+      } else if let user, !Self.preinstalled.contains(target),
+        let creator = creation.creator(of: target, waitingFor: user)
+      {
+        reason =
+          "\(user.title) needs the \(target.title) first, but only \(creator.title) creates it, and that comes later"
+      } else {
+        continue
+      }
+      if owners[target] == nil {
+        missing.append((reference, reason, certainKinds.contains(target.kind)))
+      }
+      owners[target, default: []].insert(reference.owner.value)
+    }
+
+    for (reference, reason, isCertain) in missing {
+      let target = reference.target
+      let count = owners[target]?.count ?? 1
+      let others: ByteString = count > 1 ? " (\(count) references)" : ""
+      let hint = present.contains(target) ? "" : hint(for: target, among: present, reader)
+      let message = reader.result.error(
+        in: reference.owner, at: reference.field, "\(reference.field): \(reason)\(others)\(hint)")
+      reader.result.missingObjects.append(
+        MissingObject(
+          name: target, isCertain: isCertain, mayShareCluster: !appliesItself,
+          reliesOnOutlines: hasOutlines, isRemote: isRemote, message: message))
+    }
+  }
+
+  /// Returns the kinds of which the repository is known to define all objects in the cluster.
+  private func kindsThatAreComplete(in items: [Item], _ present: ObjectNames) -> Set<ByteString> {
+    // An object whose name is unknown, or that a ResourceSet generates, may be the missing one.
+    guard isComplete, !items.contains(where: { $0.object.value["kind"] == "ResourceSet" }) else {
+      return []
+    }
+    let unknown = present.all.filter { $0.path.contains(UnknownValues.marker) }
+    return ObjectName.kindsOfFlux.subtracting(unknown.map(\.kind))
+  }
+
+  /// Returns the references of the input, and those that a renamed object of the input may break.
+  /// The user is the Kustomization that fails as long as a Namespace or its variables are missing.
+  private func references(of items: [Item], _ certainKinds: Set<ByteString>)
+    -> [(reference: Reference, user: ObjectName?)]
+  {
+    var scopes: [ByteString: Bool] = [:]
+    for crd in items.map(\.object.value) where crd["kind"] == "CustomResourceDefinition" {
+      scopes[crd.string("spec", "names", "kind")] = crd[path: "spec", "scope"] != "Cluster"
+    }
+    let changedKinds = certainKinds.intersection(
+      items.filter(\.isSelected).map { $0.object.value.string("kind") })
+    let installed = Set(roots.compactMap { ObjectName(of: $0.object.value) })
+
+    var found: [(reference: Reference, user: ObjectName?)] = []
+    for item in items {
+      let own = ObjectName(of: item.object.value)
+      let readsVariables = own.map { $0.kind == "Kustomization" && !installed.contains($0) } == true
+      for reference in Reference.all(in: item.object)
+      where item.isSelected || changedKinds.contains(reference.target.kind) {
+        found.append((reference, readsVariables && !reference.target.isOfFlux ? own : nil))
+      }
+      if item.isSelected, let order = item.order,
+        let reference = Reference.namespace(of: item.object, appliedBy: order, scopes: scopes)
+      {
+        found.append((reference, ObjectName(of: order.object.value)))
+      }
+    }
+    return found.filter { !$0.reference.target.path.contains(UnknownValues.marker) }
+  }
+
+  private func checkApplications(among items: [Item], _ reader: RepositoryReader) {
+    let projects = items.rendered.filter { ObjectName(of: $0.object.value)?.kind == "AppProject" }
+    for item in items.rendered where Sync.isApplication(item.object.value) {
+      let rules = ApplicationRules(application: item.object, result: reader.result)
+      if item.isSelected { rules.checkDestination() }
+
+      let name = item.object.value.string("spec", "project")
+      guard
+        let project = projects.first(where: { $0.object.value.string("metadata", "name") == name }),
+        item.isSelected || project.isSelected, !reader.toolSettings.hasGlobalProjects
+      else { continue }
+      rules.check(against: project.object.value)
     }
   }
 
@@ -83,28 +159,6 @@ struct ClusterContents {
       names.insert([uses[0]])
     }
     return names
-  }
-
-  /// Returns the references of the input to each object that is missing.
-  private func missingReferences(of items: [Item], among present: ObjectNames) -> [[Reference]] {
-    var groups: [[Reference]] = []
-    var indexes: [ObjectName: Int] = [:]
-
-    for item in items where item.isSelected {
-      let namespace = item.order.flatMap { Reference.namespace(of: item.object, appliedBy: $0) }
-      for reference in Reference.all(in: item.object) + [namespace].compactMap(\.self) {
-        let target = reference.target
-        if present.contains(target) || target.path.contains(UnknownValues.marker) { continue }
-        if let index = indexes[target] {
-          let isRepeated = groups[index].last?.owner.value == reference.owner.value
-          if !isRepeated { groups[index].append(reference) }
-        } else {
-          indexes[target] = groups.count
-          groups.append([reference])
-        }
-      }
-    }
-    return groups
   }
 
   private func hint(for target: ObjectName, among present: ObjectNames, _ reader: RepositoryReader)

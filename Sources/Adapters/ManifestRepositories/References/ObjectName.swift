@@ -17,6 +17,8 @@ package struct ObjectName: Hashable, Sendable {
     "HelmChart": sourceGroup, "HelmRepository": sourceGroup, "OCIRepository": sourceGroup,
   ]
 
+  static let kindsOfFlux = Set(groups.filter { $0.value.hasSuffix(".toolkit.fluxcd.io") }.keys)
+
   init(_ kind: ByteString, _ name: ByteString, in namespace: ByteString = "") {
     self.kind = kind
     self.namespace = kind == "Namespace" ? "" : namespace
@@ -35,7 +37,7 @@ package struct ObjectName: Hashable, Sendable {
   /// Nil if no reference can have the kind, which the schema of its object then reports.
   package var group: ByteString? { Self.groups[kind] }
 
-  var isOfFlux: Bool { group?.hasSuffix(".toolkit.fluxcd.io") == true }
+  var isOfFlux: Bool { Self.kindsOfFlux.contains(kind) }
 
   var isSource: Bool { group == Self.sourceGroup }
 

@@ -60,15 +60,19 @@ struct Reference {
     return references.filter { $0.target.group != nil && !$0.target.name.isEmpty }
   }
 
-  /// Returns the reference of an object to its namespace, if its kind is known to need one.
+  /// Returns the reference of an object to its namespace. kustomize also gives one to custom
+  /// resources that are cluster-scoped.
   /// - Parameter order: what applies it. The reference is the order's if that sets the namespace.
-  static func namespace(of object: RenderedObject, appliedBy order: Sync) -> Reference? {
+  /// - Parameter scopes: whether each kind with a CRD in the cluster is namespaced.
+  static func namespace(
+    of object: RenderedObject, appliedBy order: Sync, scopes: [ByteString: Bool]
+  ) -> Reference? {
     let name = object.value.string("metadata", "namespace")
     let apiVersion = object.value.string("apiVersion")
     let kind = object.value.string("kind")
     let isNamespaced =
       ResourceTable.kubernetes.type(apiVersion: apiVersion, kind: kind)?.isNamespaced
-      ?? Applier.hasNamespacedKind(apiVersion: apiVersion, kind: kind)
+      ?? scopes[kind] ?? !Applier.seemsClusterScoped(kind: kind)
     guard isNamespaced, !name.isEmpty else { return nil }
 
     let target = ObjectName("Namespace", name)

@@ -65,7 +65,8 @@ package struct Omission: Hashable, Sendable {
       case .encrypted: "pipe the output of sops decrypt into validate -f -"
       case .requested: "leave out that flag"
       case .unapplied: "leave out --only-applied"
-      case .applicationSet: "add the output of argocd appset generate -o yaml to the input"
+      case .applicationSet:
+        "save the output of argocd appset generate -o yaml beside the set, and --exclude the set"
       case .remoteBase: "give --fetch-remote-bases, with access to them"
       case .generator: "render them, and pipe the output into validate -f -"
       case .subfolder: "give -R, or leave them out with --exclude"

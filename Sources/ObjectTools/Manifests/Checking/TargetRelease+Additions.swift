@@ -1,4 +1,5 @@
 // Written by scripts/generate-additions: do not edit.
+// swift-format-ignore-file
 
 internal import KeelsonPrimitives
 
@@ -101,12 +102,9 @@ extension TargetRelease {
     "io.k8s.api.storage.v1.CSIDriverSpec.serviceAccountTokenInSecrets": 35,
     "io.k8s.api.storage.v1.CSINode.status": 37,
     "io.k8s.api.storage.v1.VolumeError.errorCode": 33,
-    "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition.observedGeneration":
-      35,
-    "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus.observedGeneration":
-      35,
-    "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions.ignoreStoreReadErrorWithClusterBreakingPotential":
-      32,
+    "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition.observedGeneration": 35,
+    "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus.observedGeneration": 35,
+    "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions.ignoreStoreReadErrorWithClusterBreakingPotential": 32,
     "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta.shardInfo": 36,
     "io.k8s.apimachinery.pkg.version.Info.emulationMajor": 33,
     "io.k8s.apimachinery.pkg.version.Info.emulationMinor": 33,

@@ -28,7 +28,16 @@ extension ManifestValidation.Findings {
           hasScope && type?.isNamespaced == true
           || Applier.hasNamespacedKind(apiVersion: apiVersion, kind: kind)
 
-        var found = needsNamespace ? applier.missingNamespace(of: object) : nil
+        var found = applier.missingNamespace(of: object)
+        if let doubt = found, !needsNamespace {
+          found = nil
+          if !hasScope, !Applier.seemsClusterScoped(kind: kind) {
+            let message: ByteString =
+              "\(doubt.message) (if \(kind) is cluster-scoped, name its CRD with --with)"
+            warnings.append(
+              ManifestError(file: file.name, position: doubt.position, message: message))
+          }
+        }
         if found == nil, validFiles.contains(file.name), let type {
           var complete = object
           let schema = StorageVersion.schema(of: type, apiVersion, in: table.schema)

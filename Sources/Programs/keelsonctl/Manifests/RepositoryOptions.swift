@@ -72,7 +72,7 @@ struct RepositoryOptions: ParsableArguments {
     let piped =
       try ManifestFiles.find(streams, isRecursive: false)
       + kustomizations.map(ManifestFiles.rendered)
-    do { return try Repository(paths, and: piped, options) } catch {
+    do { return try Repository.read(paths, and: piped, options) } catch {
       throw Failure(searching: error)
     }
   }

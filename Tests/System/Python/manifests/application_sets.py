@@ -96,6 +96,7 @@ class Generators(Repository):
             "invalid name": application_set([shop], "{{name}}", "apps/named"),
             "must be a string": application_set([listed({"app": 1})], "a", "apps/shop"),
             "nmae": application_set([shop], "{{.nmae}}", "apps/shop", goTemplate=True, goTemplateOptions=["missingkey=error"]),
+            "write .app": application_set([shop], "{{app}}", "apps/shop", goTemplate=True),
             "fails to expand": application_set([shop], "{{ if .app }}a", "apps/shop", goTemplate=True)}
         for words, mistake in mistakes.items():
             with self.subTest(words):
@@ -105,6 +106,7 @@ class Generators(Repository):
     def test_what_is_not_expanded_is_unchecked(self):
         others = {
             "the generator clusters": application_set([{"clusters": {}}], "{{name}}", "apps/shop"),
+            "another repository": application_set([git(directories=[{"path": "*"}])], "a-{{path}}", "{{path}}"),
             "finds nothing": application_set([git(directories=[{"path": "elsewhere/*"}])], "a", "{{path}}"),
             "sha256sum": application_set([listed({"app": "shop"})], "{{ sha256sum .app }}", "apps/shop", goTemplate=True)}
         for words, other in others.items():
@@ -112,6 +114,18 @@ class Generators(Repository):
                 self.write({"cluster/set.yaml": [other]})
                 self.report(*ALL)
                 self.assertIn(words, self.command("validate", *ALL, "--skip=ApplicationSet", "--fail-on-unchecked", code=1))
+                self.command("validate", *ALL, "--exclude=cluster/set.yaml", "--fail-on-unchecked")
+
+    def test_the_application_that_applies_a_set_tells_the_url_of_the_checkout(self):
+        self.write({"root.yaml": [application("root", "cluster")]})
+        for url, expected in (URL, ["shop/shop"]), ("https://example.test/team/other.git", []):
+            generators = [git(repoURL=url, directories=[{"path": "*/shop"}])]
+            self.assertEqual(self.placements(generators, "{{path.basename}}", "{{path}}"), expected)
+
+    def test_a_new_folder_is_checked_with_the_name_of_its_application(self):
+        self.write({"cluster/set.yaml": [application_set([git(directories=[{"path": "apps/*"}])], "{{path.basename}}", "{{path}}")],
+                    "apps/My_App/a.yaml": [config_map("a")]})
+        self.assert_errors(["apps/My_App/a.yaml"], {"cluster/set.yaml": "invalid name"})
 
 
 if __name__ == "__main__":

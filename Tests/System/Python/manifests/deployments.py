@@ -5,7 +5,7 @@ import unittest
 
 from harness import PEERS, Member
 from repositories import ORDER_SCHEMA, Repository, application, flux, pod
-from support import annotated, binding, config_map, control, manifest, text, workload
+from support import ORDERS, annotated, binding, config_map, control, manifest, text, workload
 
 ALL = ["-R", "."]
 SOURCES = "source.toolkit.fluxcd.io/v1"
@@ -43,12 +43,22 @@ class Building(Deployments):
             "shop/script.yaml": [config_map("b", run="echo ${HOME}")],
             "shop/fine.yaml": [config_map("c", run="echo $HOME $${HOME} ${PORT:=80} ${DOMAIN}")]})
         for words in ALL, ["shop/typo.yaml", "shop/script.yaml"]:
-            self.assert_errors(words, {"shop/typo.yaml": "did you mean DOMAIN?", "shop/script.yaml": "write $${HOME}"})
+            report = self.assert_errors(words, {"shop/typo.yaml": "did you mean DOMAIN?", "shop/script.yaml": "write $${HOME}"})
+            self.assertEqual(report["unknownVariables"], [])
 
         self.report(*ALL, "--var=DOMIAN=a", "--var=HOME=b")
         self.assertEqual(self.report(*ALL, "--allow-undefined-variables")["unknownVariables"], ["DOMIAN", "HOME"])
         self.write({"install.yaml": [config_map("flags", gates="StrictPostBuildSubstitutions=false")]})
         self.assertEqual(self.rendered()["a"]["data"], {"home": "https:///"})
+
+    def test_an_undefined_variable_is_reported_where_it_is_written(self):
+        generator = {"name": "scripts", "namespace": "default", "files": ["run.sh"]}
+        self.write(bootstrap(flux("shop", "shop", postBuild={"substitute": {"A": "a"}})) | {
+            "shop/kustomization.yaml": {"resources": ["a.yaml"], "patches": [{"path": "patch.yaml"}], "configMapGenerator": [generator]},
+            "shop/a.yaml": [pod("a", "default")], "shop/patch.yaml": [pod("a", "default", "shop:${TAG}")],
+            "shop/run.sh": "set -e\n\necho ${HOME}\n"})
+        report = self.assert_errors(ALL, {"shop/patch.yaml": "TAG", "shop/run.sh": "HOME"})
+        self.assertCountEqual([error["line"] for error in report["errors"]], [2, 3])
 
     def test_an_undefined_variable_names_the_source_that_has_it(self):
         self.write(bootstrap(
@@ -71,7 +81,8 @@ class Building(Deployments):
     def test_a_file_that_is_no_manifest(self):
         self.write(bootstrap(flux("shop", "shop")) | {"shop/a.yaml": [config_map("a")], "shop/values.yaml": "replicas: 2\n"})
         for words in ALL, ["shop/values.yaml"]:
-            self.assert_errors(words, {"shop/values.yaml": ".sourceignore"})
+            report = self.assert_errors(words, {"shop/values.yaml": ".sourceignore"})
+            self.assertNotIn("other-tool", str(report["unchecked"]))
         self.write({".sourceignore": "values.yaml\n"})
         self.report(*ALL)
 
@@ -83,6 +94,35 @@ class Building(Deployments):
         self.write(bootstrap(flux("shop", "shop")) | {
             "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [config_map("a")], ".sourceignore": "a.yaml\n"})
         self.assert_errors(ALL, {"shop/kustomization.yaml": "is missing when Flux builds"})
+
+    def test_a_folder_that_flux_ignores(self):
+        self.write(bootstrap(flux("shop", "shop")) | {"shop/a.yaml": [config_map("a")], ".sourceignore": "/*\n!/cluster/\n"})
+        self.assert_errors(ALL, {"cluster/orders.yaml": "shop is missing when Flux builds"})
+
+    def test_an_artifact_has_only_what_its_generator_copies(self):
+        def generate(path, *folders):
+            copies = [{"from": f"@own/apps/{folder}/**", "to": f"@artifact/{folder}/"} for folder in folders]
+            generator = manifest("ArtifactGenerator", "a", "flux-system", apiVersion="source.extensions.fluxcd.io/v1beta1", spec={
+                "sources": [{"alias": "own", "kind": "GitRepository", "name": "flux-system"}],
+                "artifacts": [{"name": "apps", "copy": copies}]})
+            order = flux("apps", path, source="apps", targetNamespace="default")
+            order["spec"]["sourceRef"]["kind"] = "ExternalArtifact"
+            self.write({"clusters/staging/apps.yaml": [order], "clusters/staging/artifacts.yaml": [generator]})
+
+        self.write({"apps/base/kustomization.yaml": {"resources": ["a.yaml"]}, "apps/base/a.yaml": [pod("a")],
+                    "apps/staging/kustomization.yaml": {"resources": ["../base"]}})
+        generate("./staging", "base", "staging")
+        self.assertEqual(self.rendered("--only-applied")["a"]["metadata"]["namespace"], "default")
+        self.assert_clean(*ALL)
+        generate("./stagign", "base", "staging")
+        self.assert_errors(ALL, {"clusters/staging/apps.yaml": "no folder ./stagign"})
+        generate("./staging", "staging")
+        self.assertIn("does not copy it", str(self.report(*ALL, code=1)["errors"]))
+
+    def test_flux_runs_no_helm_for_a_kustomization(self):
+        self.write(bootstrap(flux("shop", "shop")) | {
+            "shop/kustomization.yaml": {"resources": ["a.yaml"], "helmCharts": [{"name": "shop"}]}, "shop/a.yaml": [config_map("a")]})
+        self.assert_errors(ALL, {"shop/kustomization.yaml": "use a HelmRelease"})
 
     def test_an_object_that_occurs_twice(self):
         self.write(bootstrap(flux("shop", "shop")) | {"shop/a.yaml": [config_map("a")], "shop/copy.yaml": [config_map("a")]})
@@ -121,6 +161,33 @@ class Building(Deployments):
         self.assert_errors(ALL, {"cluster/a.yaml": "has no kustomization"})
         self.write({"cluster/a.yaml": [application("shop", "shop", kustomize={"namePrefix": "a-"}, directory={"recurse": True})]})
         self.assert_errors(ALL, {"cluster/a.yaml": "both kustomize and directory"})
+        self.write({"cluster/a.yaml": [application("shop", "shop", helm={"valueFiles": ["values.yaml"]})]})
+        self.assert_errors(ALL, {"cluster/a.yaml": "has no Chart.yaml"})
+
+    def test_argo_cd_refuses_an_ambiguous_application(self):
+        self.write({"cluster/a.yaml": [application("shop", "/shop")], "shop/a.yaml": [config_map("a")]})
+        self.assert_errors(ALL, {"cluster/a.yaml": "starts with /"})
+        app = application("shop", "shop")
+        app["spec"]["destination"]["name"] = "in-cluster"
+        self.write({"cluster/a.yaml": [app]})
+        self.assert_errors(ALL, {"cluster/a.yaml": "both name and server"})
+
+    def test_an_application_stays_within_its_project(self):
+        def allow(repository, **destination):
+            spec = {"sourceRepos": [repository], "destinations": [destination]}
+            self.write({"cluster/project.yaml": [manifest("AppProject", "team", "argocd", apiVersion="argoproj.io/v1alpha1", spec=spec)]})
+
+        app = application("shop", "shop")
+        self.write({"cluster/a.yaml": [app | {"spec": app["spec"] | {"project": "team"}}], "shop/a.yaml": [config_map("a")]})
+        for destination in {"server": "*", "namespace": "sh*"}, {"name": "in-cluster", "namespace": "shop"}:
+            allow("https://example.test/team/own", **destination)
+            self.assert_clean(*ALL)
+        for destination in {"server": "*", "namespace": "team"}, {"server": "https://far.example.test", "namespace": "*"}:
+            allow("*", **destination)
+            for words in ALL, ["cluster/a.yaml"], ["cluster/project.yaml"]:
+                self.assert_errors(words, {"cluster/a.yaml": "among its destinations"})
+        allow("https://example.test/other/*", server="*", namespace="*")
+        self.assertIn("among its sourceRepos", str(self.warnings(*ALL)))
 
 
 class Applying(Deployments):
@@ -130,6 +197,17 @@ class Applying(Deployments):
             "shop/a.yaml": [pod("a")], "shop/b.yaml": [release("b", None)], "shop/c.yaml": [role]})
         self.assert_errors([*ALL, "--namespace=default"], dict.fromkeys(["shop/a.yaml", "shop/b.yaml"], "Flux has no default"))
         self.write(bootstrap(flux("shop", "shop", targetNamespace="default")))
+        self.assert_clean(*ALL)
+
+    def test_only_a_crd_tells_whether_a_custom_resource_needs_a_namespace(self):
+        self.write(bootstrap(flux("shop", "shop")) | {
+            "shop/a.yaml": [manifest("Order", "a")], "../schemas/order_v1.json": ORDER_SCHEMA, "../crd.yaml": [ORDERS]})
+        self.assertIn("if Order is cluster-scoped", str(self.warnings(*ALL, "--schema-location=../schemas")))
+        self.assert_errors([*ALL, "--with=../crd.yaml"], {"shop/a.yaml": "Flux has no default"})
+
+        self.write({"shop/a.yaml": [manifest("Order", "a", "defualt")]})
+        self.assertIn("did you mean default?", str(self.warnings(*ALL)))
+        self.write({"shop/crd.yaml": [ORDERS | {"spec": ORDERS["spec"] | {"scope": "Cluster"}}]})
         self.assert_clean(*ALL)
 
     def test_a_server_side_apply_needs_unique_keys(self):
@@ -175,6 +253,30 @@ class References(Deployments):
             "shop/kind.yaml": "did you mean OCIRepository default/image?"})
         self.assert_clean("shop/good.yaml")
         self.assert_errors(["shop/chart.yaml"], {"shop/chart.yaml": "no HelmRepository default/charts"})
+
+    def test_a_renamed_object_breaks_references_outside_the_input(self):
+        self.write(bootstrap(flux("shop", "shop", dependsOn=[{"name": "mail"}])) | {"cluster/mail.yaml": [flux("post", "mail")]})
+        self.assert_errors(["cluster/mail.yaml"], {"cluster/orders.yaml": "no Kustomization flux-system/mail"})
+        self.assert_clean("mail/a.yaml")
+
+    def test_a_patch_outside_the_input_may_resolve_a_reference(self):
+        operation = {"op": "replace", "path": "/metadata/name", "value": "database"}
+        patch = {"target": {"kind": "HelmRelease"}, "patch": json.dumps([operation])}
+        self.write(bootstrap(flux("shop", "shop"), flux("mail", "mail")) | {
+            "mail/kustomization.yaml": {"resources": ["a.yaml"], "patches": [patch]}, "mail/a.yaml": [release("b")],
+            "shop/a.yaml": [release("a", dependsOn=[{"name": "database"}])]})
+        self.assert_clean("shop/a.yaml")
+
+    def test_an_object_that_comes_too_late_for_a_new_cluster(self):
+        self.write({"shop/namespace.yaml": [manifest("Namespace", "shop")], "shop/a.yaml": [config_map("settings", "flux-system", A="a")],
+                    "mail/a.yaml": [config_map("b", "shop")]})
+        variables = {"substituteFrom": [{"kind": "ConfigMap", "name": "settings"}]}
+        self.write(bootstrap(flux("shop", "shop"), flux("mail", "mail", postBuild=variables)))
+        self.assert_clean(*ALL)
+
+        self.write(bootstrap(flux("shop", "shop", dependsOn=[{"name": "mail"}], postBuild=variables), flux("mail", "mail")))
+        self.assert_errors([*ALL, "--strict-references"], {
+            "cluster/orders.yaml": "needs the ConfigMap flux-system/settings first", "mail/a.yaml": "needs the Namespace shop first"})
 
     def test_a_dependency_that_is_switched_off(self):
         self.write(bootstrap(flux("apps", "apps")) | {
@@ -345,14 +447,12 @@ class SingleFiles(Deployments):
         self.write(bootstrap(*(flux(name, name, targetNamespace="default") for name in names)))
         for name in names:
             self.write({f"{name}/kustomization.yaml": {"resources": ["a.yaml"]}, f"{name}/a.yaml": [release(name, dependsOn=[])]})
-        self.write({"app0/a.yaml": [release("a", dependsOn=[{"name": "app5"}, {"name": "absent"}])],
+        self.write({"app0/a.yaml": [release("a", dependsOn=[{"name": "app5"}])],
                     "../bin/kubectl": f'#!/bin/sh\necho >> {self.folder}/runs\nexec {PEERS}/bin/kubectl "$@"\n'})
         (self.folder / "bin/kubectl").chmod(0o755)
 
         environment = {"PATH": str(self.folder / "bin")}
-        output = control("validate", "--ignore-missing-schemas", "app0/a.yaml", code=1, cwd=self.root, env=environment)
-        self.assertIn("no HelmRelease default/absent", output)
-        self.assertNotIn("default/app5", output)
+        control("validate", "--ignore-missing-schemas", "--strict-references", "app0/a.yaml", cwd=self.root, env=environment)
         self.assertEqual((self.folder / "runs").read_text(), "\n")
 
 

@@ -29,6 +29,11 @@ package enum Applier: Hashable, Sendable {
     return group.hasSuffix(".toolkit.fluxcd.io")
   }
 
+  /// Whether a custom kind is named like those that have no namespace. Only its CRD can tell.
+  package static func seemsClusterScoped(kind: ByteString) -> Bool {
+    kind != "Cluster" && kind.hasPrefix("Cluster") || kind.hasSuffix("Class")
+  }
+
   /// Returns a diagnostic if an object of a namespaced kind gets no namespace.
   func missingNamespace(of object: SourceNode) -> Diagnostic? {
     guard let metadata = object["metadata"], Value.isMissing(metadata["namespace"]?.value) else {
