@@ -10,6 +10,8 @@ struct ClusterSources {
   private var unsubstituted: Set<ByteString> = []
   /// The copy operations that make each artifact of an ArtifactGenerator.
   private var artifacts: [ByteString: [Value]] = [:]
+  /// The artifacts that are made of the files of this checkout, with its root as theirs.
+  private var ownArtifacts: Set<ByteString> = []
   /// The sources whose folders were found in this repository, with their revisions.
   private(set) var local: Set<ByteString> = []
   /// The variables that some Kustomization takes from a ConfigMap or a Secret.
@@ -51,11 +53,13 @@ struct ClusterSources {
         unsubstituted.insert(key)
       }
     case "ArtifactGenerator":
-      let isLocal = object.list("spec", "sources").allSatisfy { $0["name"] == "flux-system" }
+      let isOwn = object.list("spec", "sources").allSatisfy {
+        $0["kind"] == "GitRepository" && $0["name"] == "flux-system"
+      }
       for artifact in object.list("spec", "artifacts") {
         let key: ByteString = "ExternalArtifact/\(namespace)/\(artifact.string("name"))"
         artifacts[key] = artifact.list("copy")
-        if isLocal { local.insert(Sync.revision(of: key)) }
+        if isOwn { ownArtifacts.insert(key) }
       }
     default: break
     }
@@ -73,7 +77,9 @@ struct ClusterSources {
 
   /// Returns nil if the source is an archive whose contents are not known.
   func files(of sync: Sync) -> SourceFiles? {
-    if let copies = artifacts[sync.source] { return SourceFiles(copied: copies.map(Self.origin)) }
+    if let copies = artifacts[sync.source], ownArtifacts.contains(sync.source) {
+      return SourceFiles(copied: copies.map(Self.origin))
+    }
     return sync.hasPackedSource ? nil : SourceFiles(ignored: ignorePatterns(of: sync))
   }
 
@@ -93,7 +99,9 @@ struct ClusterSources {
 
   mutating func noteLocal(_ sync: Sync) { local.insert(sync.revision) }
 
-  func isLocal(_ sync: Sync) -> Bool { local.contains(sync.revision) }
+  func isLocal(_ sync: Sync) -> Bool {
+    local.contains(sync.revision) || ownArtifacts.contains(sync.source)
+  }
 
   /// Whether the GitRepository of an order mounts another one at its path, or above or below it.
   func includesOtherRepository(at sync: Sync) -> Bool {

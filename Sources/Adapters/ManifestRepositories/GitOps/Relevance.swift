@@ -109,7 +109,7 @@ final class Relevance {
 
   private func leadsToNeededFiles(_ sync: Sync) -> Bool {
     // Only the rendered order can tell where such a path leads.
-    guard !sync.path.isEmpty, sync.spec[path: "sourceRef", "kind"] != "ExternalArtifact",
+    guard !sync.path.isEmpty, !sync.hasArtifactSource,
       let folder = reader.folder(at: sync.path, for: sync), reader.checkout.contains(folder),
       depth < RepositoryLimits.repositoryDepth
     else { return true }

@@ -129,8 +129,12 @@ final class RepositoryReader {
         let folder = folder(at: sync.path, for: sync), checkout.contains(folder)
       else { continue }
       let files = index.parts(of: index.kustomization(for: sync, in: folder)).all
+      if files.contains(sync.object.origin) {
+        // No cluster begins with an artifact. Its path only has the name of the order's own folder.
+        if sync.hasArtifactSource { continue }
+        bootstraps.append((sync, folder))
+      }
       covered.formUnion(files)
-      if files.contains(sync.object.origin) { bootstraps.append((sync, folder)) }
     }
 
     let holders = index.tops.filter {
@@ -203,10 +207,7 @@ final class RepositoryReader {
       .reversed()
     let named = above.filter(selection.folders.contains)
     var roots = checkout.isGit ? [checkout.root] + named : named
-    // The ArtifactGenerator of an artifact tells where its files come from.
-    let mayBeSubfolder =
-      sync.hasPackedSource && sync.spec[path: "sourceRef", "kind"] != "ExternalArtifact"
-    if mayBeSubfolder || !checkout.isGit { roots += above }
+    if sync.hasPackedSource || !checkout.isGit { roots += above }
     let suffix = "/" + path.joined(separator: "/")
     return roots.compactMap { Paths.canonical($0 + suffix) }.first(where: Paths.isFolder)
   }

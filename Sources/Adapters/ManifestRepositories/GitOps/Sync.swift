@@ -81,11 +81,7 @@ struct Sync {
   }
 
   /// The source, with the revision that an Application takes from it.
-  var revision: ByteString { Self.revision(of: source, at: spec.string("targetRevision")) }
-
-  static func revision(of source: ByteString, at target: ByteString = "") -> ByteString {
-    "\(source) \(target.isEmpty ? "HEAD" : target)"
-  }
+  var revision: ByteString { "\(source) \(spec.string("targetRevision", or: "HEAD"))" }
 
   /// `KIND/NAMESPACE/NAME` of the ConfigMaps and Secrets that hold its variables.
   var variableKeys: [ByteString] {
@@ -104,6 +100,8 @@ struct Sync {
 
   /// Whether the source is an archive, which may hold any subfolder of the repository.
   var hasPackedSource: Bool { isFlux && spec[path: "sourceRef", "kind"] != "GitRepository" }
+
+  var hasArtifactSource: Bool { spec[path: "sourceRef", "kind"] == "ExternalArtifact" }
 
   /// Returns the owner and the name of a repository, which its HTTPS and SSH addresses share.
   static func normalized(url: ByteString) -> ByteString {

@@ -1,8 +1,9 @@
 internal import Glibc
+internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonPrimitives
 
-/// The reasons for which Argo CD refuses an Application before it reads the sources.
+/// The reasons for which Argo CD refuses an Application, whatever its sources hold, and the limits of its project.
 ///
 /// Source: https://argo-cd.readthedocs.io/en/stable/user-guide/projects.
 struct ApplicationRules {
@@ -19,12 +20,8 @@ struct ApplicationRules {
   }
 
   func check(against project: Value) {
-    let title: ByteString = "the AppProject \(project.string("metadata", "name"))"
-    let namespace = destination.string("namespace")
-    let isAllowed = project.list("spec", "destinations").contains { entry in
-      hasCluster(entry) && Self.matches(namespace, entry.string("namespace"))
-    }
-    if !isAllowed, !namespace.isEmpty {
+    let title = Self.title(of: project)
+    if !allows(destination.string("namespace"), project) {
       result.reject(
         application, at: "spec.destination", "\(title) does not have this among its destinations")
     }
@@ -39,6 +36,31 @@ struct ApplicationRules {
         about: application, at: spec["source"] == nil ? "spec.sources" : "spec.source.repoURL",
         "\(title) does not have \(url) among its sourceRepos")
     }
+  }
+
+  /// Checks an object that the Application applies to a namespace other than that of its destination.
+  func check(_ object: RenderedObject, against project: Value) {
+    let value = object.value
+    let namespace = value.string("metadata", "namespace")
+    let type = ResourceTable.kubernetes.type(
+      apiVersion: value.string("apiVersion"), kind: value.string("kind"))
+    guard type?.isNamespaced == true, namespace != destination.string("namespace"),
+      !allows(namespace, project)
+    else { return }
+    result.reject(
+      object, at: "metadata.namespace",
+      "\(Self.title(of: project)) does not have the namespace \(namespace) among its destinations")
+  }
+
+  private static func title(of project: Value) -> ByteString {
+    "the AppProject \(project.string("metadata", "name"))"
+  }
+
+  private func allows(_ namespace: ByteString, _ project: Value) -> Bool {
+    namespace.isEmpty
+      || project.list("spec", "destinations").contains {
+        hasCluster($0) && Self.matches(namespace, $0.string("namespace"))
+      }
   }
 
   /// Only Argo CD knows which name belongs to which server.

@@ -123,17 +123,28 @@ struct ClusterContents {
   }
 
   private func checkApplications(among items: [Item], _ reader: RepositoryReader) {
-    let projects = items.rendered.filter { ObjectName(of: $0.object.value)?.kind == "AppProject" }
-    for item in items.rendered where Sync.isApplication(item.object.value) {
-      let rules = ApplicationRules(application: item.object, result: reader.result)
-      if item.isSelected { rules.checkDestination() }
+    var projects: [ByteString: Item] = [:]
+    for item in items.rendered where !reader.toolSettings.hasGlobalProjects {
+      guard let name = ObjectName(of: item.object.value), name.kind == "AppProject" else {
+        continue
+      }
+      projects[name.name] = item
+    }
+    func project(of application: RenderedObject, for item: Item) -> Value? {
+      let project = projects[application.value.string("spec", "project")]
+      return item.isSelected || project?.isSelected == true ? project?.object.value : nil
+    }
 
-      let name = item.object.value.string("spec", "project")
-      guard
-        let project = projects.first(where: { $0.object.value.string("metadata", "name") == name }),
-        item.isSelected || project.isSelected, !reader.toolSettings.hasGlobalProjects
-      else { continue }
-      rules.check(against: project.object.value)
+    for item in items.rendered {
+      if Sync.isApplication(item.object.value) {
+        let rules = ApplicationRules(application: item.object, result: reader.result)
+        if item.isSelected { rules.checkDestination() }
+        if let project = project(of: item.object, for: item) { rules.check(against: project) }
+      }
+      if let order = item.order, !order.isFlux, let project = project(of: order.object, for: item) {
+        ApplicationRules(application: order.object, result: reader.result).check(
+          item.object, against: project)
+      }
     }
   }
 

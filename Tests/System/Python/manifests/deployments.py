@@ -119,6 +119,16 @@ class Building(Deployments):
         generate("./staging", "staging")
         self.assertIn("does not copy it", str(self.report(*ALL, code=1)["errors"]))
 
+    def test_an_artifact_may_be_made_of_a_packed_subfolder(self):
+        copies = [{"from": "@own/apps/shop/**", "to": "@artifact/apps/shop/"}]
+        generator = manifest("ArtifactGenerator", "a", "flux-system", apiVersion="source.extensions.fluxcd.io/v1beta1", spec={
+            "sources": [{"alias": "own", "kind": "OCIRepository", "name": "flux-system"}], "artifacts": [{"name": "shop", "copy": copies}]})
+        order = flux("shop", "./apps/shop", source="shop")
+        order["spec"]["sourceRef"]["kind"] = "ExternalArtifact"
+        self.write({"kubernetes/cluster/all.yaml": [order, generator], "kubernetes/apps/shop/kustomization.yaml": {"resources": ["a.yaml"]},
+                    "kubernetes/apps/shop/a.yaml": [pod("a")]})
+        self.assert_errors(ALL, {"kubernetes/apps/shop/a.yaml": "Flux has no default"})
+
     def test_flux_runs_no_helm_for_a_kustomization(self):
         self.write(bootstrap(flux("shop", "shop")) | {
             "shop/kustomization.yaml": {"resources": ["a.yaml"], "helmCharts": [{"name": "shop"}]}, "shop/a.yaml": [config_map("a")]})
@@ -178,7 +188,8 @@ class Building(Deployments):
             self.write({"cluster/project.yaml": [manifest("AppProject", "team", "argocd", apiVersion="argoproj.io/v1alpha1", spec=spec)]})
 
         app = application("shop", "shop")
-        self.write({"cluster/a.yaml": [app | {"spec": app["spec"] | {"project": "team"}}], "shop/a.yaml": [config_map("a")]})
+        self.write({"cluster/a.yaml": [app | {"spec": app["spec"] | {"project": "team"}}], "shop/a.yaml": [config_map("a", None)]})
+        self.write({"shop/namespace.yaml": [manifest("Namespace", "shop")]})
         for destination in {"server": "*", "namespace": "sh*"}, {"name": "in-cluster", "namespace": "shop"}:
             allow("https://example.test/team/own", **destination)
             self.assert_clean(*ALL)
@@ -186,8 +197,10 @@ class Building(Deployments):
             allow("*", **destination)
             for words in ALL, ["cluster/a.yaml"], ["cluster/project.yaml"]:
                 self.assert_errors(words, {"cluster/a.yaml": "among its destinations"})
-        allow("https://example.test/other/*", server="*", namespace="*")
+        allow("https://example.test/other/*", server="*", namespace="shop")
         self.assertIn("among its sourceRepos", str(self.warnings(*ALL)))
+        self.write({"shop/a.yaml": [config_map("a", "default")]})
+        self.assert_errors(ALL, {"shop/a.yaml": "does not have the namespace default"})
 
 
 class Applying(Deployments):
