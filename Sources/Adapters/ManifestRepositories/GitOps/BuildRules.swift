@@ -37,6 +37,21 @@ struct BuildRules {
       let message: ByteString =
         "Argo CD runs Helm for this source, but its folder has no Chart.yaml"
       result.reject(sync.object, at: sync.field("helm"), message)
+    } else if sync.spec[path: "helm", "ignoreMissingValueFiles"] != true {
+      checkValueFiles(in: folder)
+    }
+  }
+
+  private func checkValueFiles(in folder: String) {
+    for (index, entry) in sync.spec.list("helm", "valueFiles").enumerated() {
+      // The others are URLs, patterns, or files of another source.
+      guard let name = entry.string, !String(name).contains(where: "$:*?[".contains) else {
+        continue
+      }
+      let start = name.hasPrefix("/") ? reader.checkout.root : folder
+      if Paths.isFile("\(start)/\(name)") { continue }
+      result.reject(
+        sync.object, at: sync.field("helm.valueFiles[\(index)]"), "\(name) does not exist")
     }
   }
 

@@ -8,10 +8,8 @@ struct ClusterSources {
   private var selected: Set<ByteString> = []
   /// The objects in which variables have yet to be substituted.
   private var unsubstituted: Set<ByteString> = []
-  /// The copy operations that make each artifact of an ArtifactGenerator.
-  private var artifacts: [ByteString: [Value]] = [:]
-  /// The artifacts that are made of the files of this checkout, with its root as theirs.
-  private var ownArtifacts: Set<ByteString> = []
+  /// The artifacts of ArtifactGenerators, by `KIND/NAMESPACE/NAME`.
+  private var artifacts: [ByteString: Artifact] = [:]
   /// The sources whose folders were found in this repository, with their revisions.
   private(set) var local: Set<ByteString> = []
   /// The variables that some Kustomization takes from a ConfigMap or a Secret.
@@ -53,13 +51,9 @@ struct ClusterSources {
         unsubstituted.insert(key)
       }
     case "ArtifactGenerator":
-      let isOwn = object.list("spec", "sources").allSatisfy {
-        $0["kind"] == "GitRepository" && $0["name"] == "flux-system"
-      }
-      for artifact in object.list("spec", "artifacts") {
-        let key: ByteString = "ExternalArtifact/\(namespace)/\(artifact.string("name"))"
-        artifacts[key] = artifact.list("copy")
-        if isOwn { ownArtifacts.insert(key) }
+      for entry in object.list("spec", "artifacts") {
+        artifacts["ExternalArtifact/\(namespace)/\(entry.string("name"))"] = Artifact(
+          entry, of: object)
       }
     default: break
     }
@@ -77,15 +71,15 @@ struct ClusterSources {
 
   /// Returns nil if the source is an archive whose contents are not known.
   func files(of sync: Sync) -> SourceFiles? {
-    if let copies = artifacts[sync.source], ownArtifacts.contains(sync.source) {
-      return SourceFiles(copied: copies.map(Self.origin))
+    if let artifact = artifacts[sync.source], artifact.isOwn {
+      return SourceFiles(copied: artifact.origins)
     }
     return sync.hasPackedSource ? nil : SourceFiles(ignored: ignorePatterns(of: sync))
   }
 
-  /// Returns the path that a copy operation reads. It begins with an alias, like its destination.
-  private static func origin(of copy: Value) -> [Substring] {
-    Sync.steps(of: copy.string("from")).dropFirst().prefix { !$0.contains("*") }.map(\.self)
+  /// Returns nil unless the source of the order is an artifact.
+  func locationInArtifact(of sync: Sync) -> Artifact.Location? {
+    sync.hasArtifactSource ? artifacts[sync.source]?.location(of: sync.path) ?? .unknown : nil
   }
 
   /// Returns the `ignore` of an order's GitRepository. `flux bootstrap` puts both into one file.
@@ -100,7 +94,7 @@ struct ClusterSources {
   mutating func noteLocal(_ sync: Sync) { local.insert(sync.revision) }
 
   func isLocal(_ sync: Sync) -> Bool {
-    local.contains(sync.revision) || ownArtifacts.contains(sync.source)
+    local.contains(sync.revision) || artifacts[sync.source]?.isOwn == true
   }
 
   /// Whether the GitRepository of an order mounts another one at its path, or above or below it.
@@ -119,17 +113,11 @@ struct ClusterSources {
   /// Returns the path of an order within this repository; nil if its source is another one.
   /// - Parameter parentURL: the source of the order that has applied it.
   func localPath(of sync: Sync, parentURL: ByteString?) -> [Substring]? {
-    if sync.hasBootstrapSource || isLocal(sync) && artifacts[sync.source] == nil {
-      return sync.path
+    if let location = locationInArtifact(of: sync) {
+      guard case .folder(let path) = location else { return nil }
+      return path
     }
-    if let copies = artifacts[sync.source] {
-      let destinations = copies.map { Sync.steps(of: $0.string("to")).dropFirst() }
-      for (copy, destination) in zip(copies, destinations) where sync.path.starts(with: destination)
-      {
-        return Self.origin(of: copy) + sync.path.dropFirst(destination.count)
-      }
-      guard destinations.contains(where: { $0.starts(with: sync.path) }) else { return nil }
-    }
+    if sync.hasBootstrapSource || isLocal(sync) { return sync.path }
     if let own = url(of: sync), let parentURL, own != parentURL { return nil }
     // Every repository has a root, so finding that folder proves nothing.
     return sync.path.isEmpty ? nil : sync.path

@@ -27,6 +27,7 @@ extension RepositoryReader {
       guard isBeside || isApplied(nearest), isManifest(top) else { continue }
 
       result.unappliedFiles.insert(result.name(of: top))
+      reportMissingEntries(of: nearest)
       if result.options.isLimitedToApplied { continue }
       let message: ByteString =
         "no cluster applies it, because \(result.name(of: nearest)) does not list it"
@@ -45,7 +46,17 @@ extension RepositoryReader {
     reportUnreadSubfolders()
   }
 
-  private func isManifest(_ file: String) -> Bool {
+  /// Reports the entries that name nothing, in a kustomization whose file the input may have been.
+  private func reportMissingEntries(of file: String) {
+    guard !isInput(file), !isExcluded(file), isApplied(file),
+      let source = index.kustomization(at: file)
+    else { return }
+    for entry in source.missingResources {
+      result.fail(file, at: source.position { $0 == entry }, "\(ByteString(entry)) does not exist")
+    }
+  }
+
+  func isManifest(_ file: String) -> Bool {
     index.kustomization(at: file).map { !$0.isComponent } ?? (index.omission(of: file) == nil)
   }
 }

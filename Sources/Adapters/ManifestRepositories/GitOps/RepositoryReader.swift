@@ -16,6 +16,8 @@ final class RepositoryReader {
   var appliedPaths: Set<String> = []
   /// The objects that references can name, in all clusters.
   var appliedNames = ObjectNames()
+  /// The projects of the clusters that have been checked.
+  var projects: [AppProject] = []
   /// The files that some order names, whether or not a cluster has that order.
   private(set) var covered: Set<String> = []
   /// The files of folders whose orders are all for other repositories. They count as loose files.
@@ -60,7 +62,9 @@ final class RepositoryReader {
       if index.namespaceFiles.isDisjoint(with: index.parts(of: top).all) { continue }
       try ClusterReader(self, at: Paths.parent(of: top)).readNamespaces(in: top)
     }
-    unresolved.report(in: checkout, to: result)
+    // Input that nothing applies may have been moved away from the path of its order.
+    unresolved.report(
+      to: self, includingOthers: selection.files.contains { !isApplied($0) && isManifest($0) })
     for (_, parts) in argoParts.sorted(by: { $0.key < $1.key }) {
       ArgoPart.publish(parts, in: self)
     }

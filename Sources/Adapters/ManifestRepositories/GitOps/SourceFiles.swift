@@ -4,7 +4,7 @@ internal import KeelsonPrimitives
 struct SourceFiles {
   /// The `ignore` of the GitRepository.
   var ignored: ByteString = ""
-  /// The paths that an ArtifactGenerator copies, as far as they have no wildcard. Nil without one.
+  /// The files and folders that an ArtifactGenerator copies; nil without one.
   var copied: [[Substring]]?
 
   /// Returns nil if the source has the file.

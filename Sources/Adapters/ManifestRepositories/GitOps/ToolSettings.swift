@@ -13,8 +13,8 @@ package struct ToolSettings {
   var mayAddDecryption = false
   /// Whether an undefined variable stops a Kustomization. Otherwise it is empty.
   var hasStrictVariables = true
-  /// Whether AppProjects inherit the rights of others.
-  var hasGlobalProjects = false
+  /// Whether AppProjects may get further destinations, from a global project or a cluster's Secret.
+  var extendsProjects = false
 
   private static let mutatingPolicies: [ByteString] = [
     "patchStrategicMerge", "kind: MutatingPolicy", "kind: MutatingAdmissionPolicy", "kind: Assign",
@@ -27,7 +27,8 @@ package struct ToolSettings {
     if Self.sets("LoadRestrictionsNone", in: text), text.contains("kustomize.buildOptions") {
       restrictsLoading = false
     }
-    if Self.sets("globalProjects:", in: text) { hasGlobalProjects = true }
+    let addsCluster = text.contains("secret-type: cluster") && Self.sets(" project:", in: text)
+    if addsCluster || Self.sets("globalProjects:", in: text) { extendsProjects = true }
     // This chart exists to give all Kustomizations the same variables.
     if Self.sets("kustomize-mutating-webhook", in: text) { mayAddVariables = true }
 

@@ -12,6 +12,7 @@ struct UnresolvedOrders {
     var isLocal: Bool
     /// Whether it is switched off, or its source includes other repositories.
     var isExempt: Bool
+    var locationInArtifact: Artifact.Location?
   }
 
   private var orders: [Order] = []
@@ -19,21 +20,47 @@ struct UnresolvedOrders {
 
   mutating func add(_ walk: ClusterWalk) {
     localRevisions.formUnion(walk.sources.values.flatMap(\.local))
-    for step in walk.unresolved where step.isSelected {
+    for step in walk.unresolved {
       let sources = walk.visibleSources(for: step)
       let isExempt = !walk.isDeclared || sources.includesOtherRepository(at: step.sync)
-      orders.append(Order(step: step, isLocal: sources.isLocal(step.sync), isExempt: isExempt))
+      orders.append(
+        Order(
+          step: step, isLocal: sources.isLocal(step.sync), isExempt: isExempt,
+          locationInArtifact: sources.locationInArtifact(of: step.sync)))
     }
   }
 
-  func report(in checkout: Checkout, to result: Repository) {
+  /// - Parameter includingOthers: whether wrong paths outside the input count too.
+  func report(to reader: RepositoryReader, includingOthers: Bool) {
+    let result = reader.result
     for order in orders {
       let sync = order.step.sync
+      let isSelected = order.step.isSelected
+      guard isSelected || includingOthers && !reader.isExcluded(sync.object.origin) else {
+        continue
+      }
       let path = sync.spec.string("path", or: "./")
-      if isMistake(order, in: checkout) {
+
+      switch order.locationInArtifact {
+      case .unknown where !order.isExempt:
+        if isSelected {
+          result.skip(sync.object.origin, Omission(.artifact, "that of \(sync.title)"))
+        }
+      case .missing where !order.isExempt:
+        result.fail(
+          sync.object, at: sync.field("path"), "its ArtifactGenerator copies nothing to \(path)")
+      case .folder(let origin) where order.isLocal && !order.isExempt:
+        let folder = ByteString(origin.joined(separator: "/"))
+        result.fail(
+          sync.object, at: sync.field("path"),
+          "its ArtifactGenerator takes this path from \(folder), but the repository has no such folder"
+        )
+      case nil where isMistake(order, in: reader.checkout):
         result.fail(sync.object, at: sync.field("path"), "the repository has no folder \(path)")
-      } else {
-        result.skip(sync.object.origin, Omission(.otherSource, "\(path) of \(sync.title)"))
+      default:
+        if isSelected {
+          result.skip(sync.object.origin, Omission(.otherSource, "\(path) of \(sync.title)"))
+        }
       }
     }
   }

@@ -42,9 +42,16 @@ struct Kustomization {
 
   /// Whether it takes objects from a remote base or a chart.
   var hasExternalParts: Bool {
+    resourceEntries.contains(where: Self.isRemote) || !content.list("helmCharts").isEmpty
+  }
+
+  var missingResources: [String] {
+    resourceEntries.filter { resolve($0) == nil && !Self.isRemote($0) }
+  }
+
+  private var resourceEntries: [String] {
     let entries = content.list("resources") + content.list("bases") + content.list("components")
-    let hasRemote = entries.compactMap(\.string).contains { Self.isRemote(String($0)) }
-    return hasRemote || !content.list("helmCharts").isEmpty
+    return entries.compactMap(\.string).map { String($0) }
   }
 
   /// Returns nil if the folder has no kustomization.

@@ -1,86 +1,79 @@
-internal import Glibc
-internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonPrimitives
 
-/// The reasons for which Argo CD refuses an Application, whatever its sources hold, and the limits of its project.
-///
-/// Source: https://argo-cd.readthedocs.io/en/stable/user-guide/projects.
+/// The reasons for which Argo CD refuses the destination of an Application, or one of its objects.
 struct ApplicationRules {
-  let application: RenderedObject
-  let result: Repository
+  typealias Item = RepositoryReader.Item
 
-  private var destination: Value { application.value[path: "spec", "destination"] ?? .null }
+  private let result: Repository
+  private let scopes: KindScopes
+  private var projects: [ByteString: [AppProject]] = [:]
 
-  func checkDestination() {
-    if destination.string("name").isEmpty || destination.string("server").isEmpty { return }
-    result.reject(
-      application, at: "spec.destination", "Argo CD refuses a destination with both name and server"
-    )
+  /// - Parameter projects: those of the cluster in which Argo CD runs.
+  init(projects: [AppProject], _ scopes: KindScopes, _ reader: RepositoryReader) {
+    result = reader.result
+    self.scopes = scopes
+    if reader.toolSettings.extendsProjects { return }
+    self.projects = Dictionary(grouping: projects) { $0.value.string("metadata", "name") }
   }
 
-  func check(against project: Value) {
-    let title = Self.title(of: project)
-    if !allows(destination.string("namespace"), project) {
+  func check(_ item: Item) {
+    if Sync.isApplication(item.object.value) { checkApplication(item) }
+    if let order = item.order, !order.isFlux { checkNamespace(of: item, appliedBy: order.object) }
+  }
+
+  private func checkApplication(_ item: Item) {
+    let application = item.object
+    let spec = application.value["spec"] ?? .null
+    let destination = spec["destination"] ?? .null
+    guard destination.string("name").isEmpty != destination.string("server").isEmpty else {
+      guard item.isSelected else { return }
+      return result.reject(
+        application, at: "spec.destination",
+        "Argo CD needs a destination with either a name or a server")
+    }
+
+    guard let project = project(of: application, for: item) else { return }
+    if !project.permits(namespace: destination.string("namespace"), in: destination) {
       result.reject(
-        application, at: "spec.destination", "\(title) does not have this among its destinations")
+        application, at: "spec.destination",
+        "\(project.title) does not have this among its destinations")
     }
 
     // The Secret of a repository can also add it to a project, so this is no error.
-    let patterns = project.list("spec", "sourceRepos").compactMap(\.string).map(Self.normalized)
-    let spec = application.value["spec"] ?? .null
-    for source in spec.list("sources") + [spec["source"]].compactMap(\.self) {
-      let url = source.string("repoURL")
-      if patterns.contains(where: { Self.matches(Self.normalized(url), $0) }) { continue }
+    let sources = spec.list("sources") + [spec["source"]].compactMap(\.self)
+    for url in sources.map({ $0.string("repoURL") }) where !project.permits(repository: url) {
       result.warn(
         about: application, at: spec["source"] == nil ? "spec.sources" : "spec.source.repoURL",
-        "\(title) does not have \(url) among its sourceRepos")
+        "\(project.title) does not have \(url) among its sourceRepos")
     }
   }
 
-  /// Checks an object that the Application applies to a namespace other than that of its destination.
-  func check(_ object: RenderedObject, against project: Value) {
-    let value = object.value
-    let namespace = value.string("metadata", "namespace")
-    let type = ResourceTable.kubernetes.type(
-      apiVersion: value.string("apiVersion"), kind: value.string("kind"))
-    guard type?.isNamespaced == true, namespace != destination.string("namespace"),
-      !allows(namespace, project)
+  private func checkNamespace(of item: Item, appliedBy application: RenderedObject) {
+    let destination = application.value[path: "spec", "destination"] ?? .null
+    let namespace = item.object.value.string("metadata", "namespace")
+    // The namespace of the destination is reported with the Application.
+    guard !namespace.isEmpty, namespace != destination.string("namespace"),
+      let project = project(of: application, for: item),
+      !project.permits(namespace: namespace, in: destination)
     else { return }
-    result.reject(
-      object, at: "metadata.namespace",
-      "\(Self.title(of: project)) does not have the namespace \(namespace) among its destinations")
-  }
 
-  private static func title(of project: Value) -> ByteString {
-    "the AppProject \(project.string("metadata", "name"))"
-  }
-
-  private func allows(_ namespace: ByteString, _ project: Value) -> Bool {
-    namespace.isEmpty
-      || project.list("spec", "destinations").contains {
-        hasCluster($0) && Self.matches(namespace, $0.string("namespace"))
-      }
-  }
-
-  /// Only Argo CD knows which name belongs to which server.
-  private func hasCluster(_ entry: Value) -> Bool {
-    let (own, other): (ByteString, ByteString) =
-      destination.string("name").isEmpty ? ("server", "name") : ("name", "server")
-    return !entry.string(other).isEmpty || Self.matches(destination.string(own), entry.string(own))
-  }
-
-  private static func normalized(_ url: ByteString) -> ByteString {
-    var text = url.lowercased().replacing("oci://", with: "")
-    for ending: ByteString in ["/", ".git"] where text.hasSuffix(ending) {
-      text = ByteString(text.dropLast(ending.count))
+    let message: ByteString =
+      "\(project.title) does not have the namespace \(namespace) among its destinations"
+    switch scopes.scope(of: item.object.value) {
+    case .namespaced: result.reject(item.object, at: "metadata.namespace", message)
+    case .probablyNamespaced: result.warn(about: item.object, at: "metadata.namespace", message)
+    case .cluster: break
     }
-    return text
   }
 
-  /// Patterns that deny or that list alternatives are not evaluated, and match anything.
-  private static func matches(_ text: ByteString, _ pattern: ByteString) -> Bool {
-    if pattern.hasPrefix("!") || pattern.contains("{" as ByteString) { return true }
-    return unsafe fnmatch(String(pattern), String(text), 0) == 0
+  /// Returns nil if the input has a part in neither, or if several clusters define the project differently.
+  private func project(of application: RenderedObject, for item: Item) -> AppProject? {
+    let named = projects[application.value.string("spec", "project")] ?? []
+    guard Set(named.map(\.value)).count == 1, item.isSelected || named.contains(where: \.isSelected)
+    else {
+      return nil
+    }
+    return named.first
   }
 }

@@ -33,14 +33,17 @@ struct ClusterContents {
           Item(object: $0, isSelected: item.isSelected)
         }
     }
-    checkReferences(among: items, reader)
-    checkApplications(among: items, reader)
+    let scopes = KindScopes(of: items.map(\.object.value))
+    checkReferences(among: items, scopes, reader)
+    checkApplications(among: items, scopes, reader)
     for cycle in DependencyCycle.all(in: items) {
       reader.result.reject(cycle.reference.owner, at: cycle.reference.field, cycle.message)
     }
   }
 
-  private func checkReferences(among items: [Item], _ reader: RepositoryReader) {
+  private func checkReferences(
+    among items: [Item], _ scopes: KindScopes, _ reader: RepositoryReader
+  ) {
     let present = names(of: items)
     reader.appliedNames.insert(present.all)
     let certainKinds = kindsThatAreComplete(in: items, present)
@@ -49,7 +52,7 @@ struct ClusterContents {
 
     var missing: [(reference: Reference, reason: ByteString, isCertain: Bool)] = []
     var owners: [ObjectName: Set<Value>] = [:]
-    for (reference, user) in references(of: items, certainKinds) {
+    for (reference, user) in references(of: items, scopes, certainKinds) {
       let target = reference.target
       let reason: ByteString
       if !present.contains(target) {
@@ -94,13 +97,9 @@ struct ClusterContents {
 
   /// Returns the references of the input, and those that a renamed object of the input may break.
   /// The user is the Kustomization that fails as long as a Namespace or its variables are missing.
-  private func references(of items: [Item], _ certainKinds: Set<ByteString>)
+  private func references(of items: [Item], _ scopes: KindScopes, _ certainKinds: Set<ByteString>)
     -> [(reference: Reference, user: ObjectName?)]
   {
-    var scopes: [ByteString: Bool] = [:]
-    for crd in items.map(\.object.value) where crd["kind"] == "CustomResourceDefinition" {
-      scopes[crd.string("spec", "names", "kind")] = crd[path: "spec", "scope"] != "Cluster"
-    }
     let changedKinds = certainKinds.intersection(
       items.filter(\.isSelected).map { $0.object.value.string("kind") })
     let installed = Set(roots.compactMap { ObjectName(of: $0.object.value) })
@@ -113,39 +112,29 @@ struct ClusterContents {
       where item.isSelected || changedKinds.contains(reference.target.kind) {
         found.append((reference, readsVariables && !reference.target.isOfFlux ? own : nil))
       }
-      if item.isSelected, let order = item.order,
-        let reference = Reference.namespace(of: item.object, appliedBy: order, scopes: scopes)
+      if item.isSelected, let order = item.order, scopes.scope(of: item.object.value) != .cluster,
+        let reference = Reference.namespace(of: item.object, appliedBy: order)
       {
         found.append((reference, ObjectName(of: order.object.value)))
       }
     }
-    return found.filter { !$0.reference.target.path.contains(UnknownValues.marker) }
+    // With a pattern, a generator names its artifacts after the folders that it finds.
+    let namesArtifacts = items.contains { $0.object.value[path: "spec", "pathPattern"] != nil }
+    return found.filter { reference, _ in
+      !reference.target.path.contains(UnknownValues.marker)
+        && !(namesArtifacts && reference.target.kind == "ExternalArtifact")
+    }
   }
 
-  private func checkApplications(among items: [Item], _ reader: RepositoryReader) {
-    var projects: [ByteString: Item] = [:]
-    for item in items.rendered where !reader.toolSettings.hasGlobalProjects {
-      guard let name = ObjectName(of: item.object.value), name.kind == "AppProject" else {
-        continue
-      }
-      projects[name.name] = item
-    }
-    func project(of application: RenderedObject, for item: Item) -> Value? {
-      let project = projects[application.value.string("spec", "project")]
-      return item.isSelected || project?.isSelected == true ? project?.object.value : nil
-    }
-
-    for item in items.rendered {
-      if Sync.isApplication(item.object.value) {
-        let rules = ApplicationRules(application: item.object, result: reader.result)
-        if item.isSelected { rules.checkDestination() }
-        if let project = project(of: item.object, for: item) { rules.check(against: project) }
-      }
-      if let order = item.order, !order.isFlux, let project = project(of: order.object, for: item) {
-        ApplicationRules(application: order.object, result: reader.result).check(
-          item.object, against: project)
-      }
-    }
+  private func checkApplications(
+    among items: [Item], _ scopes: KindScopes, _ reader: RepositoryReader
+  ) {
+    let own = items.rendered.filter { ObjectName(of: $0.object.value)?.kind == "AppProject" }
+      .map { AppProject(value: $0.object.value, isSelected: $0.isSelected) }
+    // A cluster is checked before those that it manages.
+    if !isRemote { reader.projects += own }
+    let rules = ApplicationRules(projects: isRemote ? reader.projects + own : own, scopes, reader)
+    for item in items.rendered { rules.check(item) }
   }
 
   private func names(of items: [Item]) -> ObjectNames {

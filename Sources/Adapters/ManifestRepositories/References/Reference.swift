@@ -10,7 +10,7 @@ struct Reference {
   var field: ByteString
   var target: ObjectName
 
-  /// Returns the references of a Kustomization, a HelmRelease, a HelmChart or an Application.
+  /// Returns the references of an object of Flux, or of an Application.
   static func all(in owner: RenderedObject) -> [Reference] {
     let object = owner.value
     let spec = object["spec"] ?? .null
@@ -48,6 +48,7 @@ struct Reference {
         add("storageNamespace", naming: "Namespace")
       }
     case "HelmChart": add("sourceRef", spec["sourceRef"])
+    case nil where object["kind"] == "ArtifactGenerator": addEach("sources", spec.list("sources"))
     case nil where Sync.isApplication(object):
       add("project", naming: "AppProject")
       // The objects of other sources tell themselves which namespaces they need.
@@ -60,20 +61,11 @@ struct Reference {
     return references.filter { $0.target.group != nil && !$0.target.name.isEmpty }
   }
 
-  /// Returns the reference of an object to its namespace. kustomize also gives one to custom
-  /// resources that are cluster-scoped.
+  /// Returns the reference of an object to its namespace.
   /// - Parameter order: what applies it. The reference is the order's if that sets the namespace.
-  /// - Parameter scopes: whether each kind with a CRD in the cluster is namespaced.
-  static func namespace(
-    of object: RenderedObject, appliedBy order: Sync, scopes: [ByteString: Bool]
-  ) -> Reference? {
+  static func namespace(of object: RenderedObject, appliedBy order: Sync) -> Reference? {
     let name = object.value.string("metadata", "namespace")
-    let apiVersion = object.value.string("apiVersion")
-    let kind = object.value.string("kind")
-    let isNamespaced =
-      ResourceTable.kubernetes.type(apiVersion: apiVersion, kind: kind)?.isNamespaced
-      ?? scopes[kind] ?? !Applier.seemsClusterScoped(kind: kind)
-    guard isNamespaced, !name.isEmpty else { return nil }
+    if name.isEmpty { return nil }
 
     let target = ObjectName("Namespace", name)
     let field: ByteString = order.isFlux ? "spec.targetNamespace" : "spec.destination.namespace"

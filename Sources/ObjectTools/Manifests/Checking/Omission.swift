@@ -16,6 +16,7 @@ package struct Omission: Hashable, Sendable {
     case generator
     case subfolder
     case applicationSet = "application-set"
+    case artifact
     case unrenderedChart = "unrendered-chart"
     case unapplied
     case otherSource = "other-source"
@@ -32,7 +33,7 @@ package struct Omission: Hashable, Sendable {
     package var leavesGap: Bool {
       [
         .missingSchema, .unlistedField, .unusableConstraint, .unknownValue, .encrypted, .remoteBase,
-        .generator, .subfolder, .applicationSet,
+        .generator, .subfolder, .applicationSet, .artifact,
       ].contains(self)
     }
 
@@ -48,6 +49,7 @@ package struct Omission: Hashable, Sendable {
       case .generator: "Parts that need Helm, Jsonnet or a plugin"
       case .subfolder: "Subfolders that were not read"
       case .applicationSet: "Applications that an ApplicationSet generates"
+      case .artifact: "Artifacts that are no plain copy of a folder"
       case .unrenderedChart: "Helm charts that were not rendered"
       case .unapplied: "Files that no cluster applies"
       case .otherSource: "Sources that were not followed"
@@ -67,6 +69,7 @@ package struct Omission: Hashable, Sendable {
       case .unapplied: "leave out --only-applied"
       case .applicationSet:
         "save the output of argocd appset generate -o yaml beside the set, and --exclude the set"
+      case .artifact: "check the artifact's files with flux build, and --exclude its Kustomization"
       case .remoteBase: "give --fetch-remote-bases, with access to them"
       case .generator: "render them, and pipe the output into validate -f -"
       case .subfolder: "give -R, or leave them out with --exclude"

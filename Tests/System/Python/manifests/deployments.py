@@ -20,6 +20,10 @@ def release(name, namespace="default", **spec):
     return manifest("HelmRelease", name, namespace, apiVersion="helm.toolkit.fluxcd.io/v2", spec=spec)
 
 
+def copy(origin, destination):
+    return {"from": f"@own/{origin}", "to": f"@artifact/{destination}"}
+
+
 def syncing(app, *options):
     return app | {"spec": app["spec"] | {"syncPolicy": {"syncOptions": list(options)}}}
 
@@ -101,7 +105,7 @@ class Building(Deployments):
 
     def test_an_artifact_has_only_what_its_generator_copies(self):
         def generate(path, *folders):
-            copies = [{"from": f"@own/apps/{folder}/**", "to": f"@artifact/{folder}/"} for folder in folders]
+            copies = [copy(f"apps/{folder}/**", f"{folder}/") for folder in folders]
             generator = manifest("ArtifactGenerator", "a", "flux-system", apiVersion="source.extensions.fluxcd.io/v1beta1", spec={
                 "sources": [{"alias": "own", "kind": "GitRepository", "name": "flux-system"}],
                 "artifacts": [{"name": "apps", "copy": copies}]})
@@ -115,19 +119,52 @@ class Building(Deployments):
         self.assertEqual(self.rendered("--only-applied")["a"]["metadata"]["namespace"], "default")
         self.assert_clean(*ALL)
         generate("./stagign", "base", "staging")
-        self.assert_errors(ALL, {"clusters/staging/apps.yaml": "no folder ./stagign"})
+        self.assert_errors(ALL, {"clusters/staging/apps.yaml": "copies nothing to ./stagign"})
         generate("./staging", "staging")
         self.assertIn("does not copy it", str(self.report(*ALL, code=1)["errors"]))
 
-    def test_an_artifact_may_be_made_of_a_packed_subfolder(self):
-        copies = [{"from": "@own/apps/shop/**", "to": "@artifact/apps/shop/"}]
+    def write_artifact(self, path, *copies, kind="GitRepository", name="flux-system", below=""):
         generator = manifest("ArtifactGenerator", "a", "flux-system", apiVersion="source.extensions.fluxcd.io/v1beta1", spec={
-            "sources": [{"alias": "own", "kind": "OCIRepository", "name": "flux-system"}], "artifacts": [{"name": "shop", "copy": copies}]})
-        order = flux("shop", "./apps/shop", source="shop")
+            "sources": [{"alias": "own", "kind": kind, "name": name}], "artifacts": [{"name": "shop", "copy": list(copies)}]})
+        order = flux("shop", path, source="shop")
         order["spec"]["sourceRef"]["kind"] = "ExternalArtifact"
-        self.write({"kubernetes/cluster/all.yaml": [order, generator], "kubernetes/apps/shop/kustomization.yaml": {"resources": ["a.yaml"]},
-                    "kubernetes/apps/shop/a.yaml": [pod("a")]})
+        self.write({f"{below}cluster/order.yaml": [order], f"{below}cluster/generator.yaml": [generator]})
+
+    def test_an_artifact_is_followed_if_it_keeps_the_layout_of_its_files(self):
+        self.write({"apps/shop/a.yaml": [pod("a")], "extras/b.yaml": [config_map("b")]})
+        whole = copy("apps/**", "")
+        for path, copies in [
+                ("./", [whole]), ("./shop", [whole]), ("./apps", [copy("apps/", "")]), ("./new", [copy("apps/shop/**", "new/")]),
+                ("./apps/shop", [copy("apps/shop/", "apps/shop/")]),
+                ("./apps", [copy("apps/**", "apps/"), copy("extras/b.yaml", "extras/")])]:
+            with self.subTest(path=path, copies=copies):
+                self.write_artifact(path, *copies)
+                self.assert_errors(ALL, {"apps/shop/a.yaml": "Flux has no default"})
+
+        for copies in [whole, copy("extras/**", "")], [whole | {"exclude": ["a.yaml"]}], [copy("apps/*/*.yaml", "")]:
+            with self.subTest(copies=copies):
+                self.write_artifact("./", *copies)
+                self.assertIn("artifact", [group["cause"] for group in self.report(*ALL)["unchecked"]])
+                self.command("validate", *ALL, "--skip=Kustomization,ArtifactGenerator", "--fail-on-unchecked", code=1)
+
+    def test_mistakes_of_an_artifact_generator(self):
+        self.write({"apps/a.yaml": [config_map("a")]})
+        self.write_artifact("./", copy("aps/**", ""))
+        self.assert_errors(ALL, {"cluster/order.yaml": "takes this path from aps"})
+        self.write_artifact("./", copy("apps/**", ""), name="flux-sytem")
+        self.assertIn("did you mean flux-system/flux-system?", str(self.warnings(*ALL)))
+
+    def test_an_artifact_may_be_made_of_a_packed_subfolder(self):
+        self.write({"kubernetes/apps/shop/kustomization.yaml": {"resources": ["a.yaml"]}, "kubernetes/apps/shop/a.yaml": [pod("a")]})
+        self.write_artifact("./apps/shop", copy("apps/shop/**", "apps/shop/"), kind="OCIRepository", below="kubernetes/")
         self.assert_errors(ALL, {"kubernetes/apps/shop/a.yaml": "Flux has no default"})
+
+    def test_the_value_files_of_a_chart(self):
+        self.write({"chart/Chart.yaml": "name: chart\n", "chart/live.yaml": "a: b\n"})
+        self.write({"cluster/a.yaml": [application("shop", "chart", helm={"valueFiles": ["live.yaml", "$other/a.yaml", "lvie.yaml"]})]})
+        self.assert_errors(ALL, {"cluster/a.yaml": "lvie.yaml does not exist"})
+        self.write({"cluster/a.yaml": [application("shop", "chart", helm={"valueFiles": ["lvie.yaml"], "ignoreMissingValueFiles": True})]})
+        self.report(*ALL)
 
     def test_flux_runs_no_helm_for_a_kustomization(self):
         self.write(bootstrap(flux("shop", "shop")) | {
@@ -180,7 +217,7 @@ class Building(Deployments):
         app = application("shop", "shop")
         app["spec"]["destination"]["name"] = "in-cluster"
         self.write({"cluster/a.yaml": [app]})
-        self.assert_errors(ALL, {"cluster/a.yaml": "both name and server"})
+        self.assert_errors(ALL, {"cluster/a.yaml": "either a name or a server"})
 
     def test_an_application_stays_within_its_project(self):
         def allow(repository, **destination):
@@ -201,6 +238,25 @@ class Building(Deployments):
         self.assertIn("among its sourceRepos", str(self.warnings(*ALL)))
         self.write({"shop/a.yaml": [config_map("a", "default")]})
         self.assert_errors(ALL, {"shop/a.yaml": "does not have the namespace default"})
+
+    def test_the_destinations_of_a_project(self):
+        local, far = {"server": "https://kubernetes.default.svc"}, {"server": "https://far.example.test"}
+        named = {"name": "in-cluster"}
+        # The cluster of the project's entry, that of the Application, and whether Argo CD may permit it.
+        clusters = [
+            (local, local, True), (local, named, True), (named, local, True), (local, far, False), (named | local, far, False),
+            (far, named, False), (far, {"name": "far"}, True), ({"name": "far"}, far, True), ({"name": "near"}, {"name": "far"}, False),
+            ({"server": "https://*.example.test"}, far, True), (far, {"server": far["server"] + "/"}, True)]
+
+        for entry, cluster, is_permitted in clusters:
+            project = manifest("AppProject", "team", "argocd", apiVersion="argoproj.io/v1alpha1", spec={
+                "sourceRepos": ["*"], "destinations": [entry | {"namespace": "shop"}]})
+            for home, other, is_within in ("shop", "shop", True), ("shop", "default", False), ("", "shop", False):
+                app = application("shop", "shop")
+                app["spec"] |= {"project": "team", "destination": cluster | {"namespace": home}}
+                self.write({"cluster/a.yaml": [project, app], "shop/a.yaml": [config_map("a", other)]})
+                with self.subTest(entry=entry, cluster=cluster, home=home, other=other):
+                    self.report(*ALL, code=0 if is_permitted and is_within else 1)
 
 
 class Applying(Deployments):
@@ -371,6 +427,13 @@ class UnappliedFiles(Deployments):
             [(file, message)] = self.warnings(*words)
             self.assertEqual(file, "shop/forgotten.yaml")
             self.assertIn("shop/kustomization.yaml does not list it", message)
+
+    def test_a_moved_file_is_checked_with_what_still_names_its_old_place(self):
+        (self.root / "shop/a.yaml").rename(self.root / "shop/moved.yaml")
+        self.assert_errors(["shop/moved.yaml"], {"shop/kustomization.yaml": "a.yaml does not exist"})
+        (self.root / "shop").rename(self.root / "store")
+        (self.root / "store/moved.yaml").rename(self.root / "store/a.yaml")
+        self.assert_errors(["store/a.yaml", "store/kustomization.yaml"], {"cluster/orders.yaml": "no folder shop"})
 
     def test_a_run_can_be_limited_to_what_is_applied(self):
         self.write({"shop/forgotten.yaml": [config_map("B")], "examples/a.yaml": [config_map("C")]})
