@@ -25,7 +25,7 @@ public struct ControllerSelection: Hashable, Sendable {
   }
 
   /// Parses a comma-separated list. `-name` disables a controller, `name` enables only the named ones, and `*` enables
-  /// the rest too.
+  /// the rest too. An empty list enables none.
   public init(_ text: ByteString) throws(Failure) {
     let words = text.split(separator: ",").map { $0.filter { $0 != " " } }.filter { !$0.isEmpty }
     for word in words where word != "*" {
@@ -39,7 +39,7 @@ public struct ControllerSelection: Hashable, Sendable {
       // If entries contradict each other, the first one wins.
       if named[names[0]] == nil { named[names[0]] = !isOff }
     }
-    includesOthers = words.contains("*") || !named.values.contains(true)
+    includesOthers = words.contains("*") || !words.isEmpty && !named.values.contains(true)
   }
 
   /// The names and aliases of each controller that can be disabled.

@@ -65,7 +65,8 @@ extension FlagDefinition {
     ),
     works(
       "kube-controllers", .list, "*", .member,
-      "Kubernetes controllers to run on the leader. *,-garbagecollector runs all but that one."),
+      "Kubernetes controllers to run on the leader. *,-garbagecollector runs all but that one, and an empty list none."
+    ),
     works(
       "manifests-dir", .text, "", .member,
       "Directory of Kubernetes manifests that are applied atomically whenever they change."),

@@ -265,6 +265,7 @@ struct SystemControllerTests {
     #expect(few.includes(GarbageCollector.self) && few.includes(EventExpiry.self))
     #expect(!few.includes(ServiceAccountController.self))
     #expect(try ControllerSelection("namespace,*").includes(ServiceAccountController.self))
+    #expect(try ControllerSelection("") == .apiServerOnly)
     let failure = #expect(throws: ControllerSelection.Failure.self) {
       try ControllerSelection("-nothing")
     }
