@@ -12,7 +12,8 @@ struct ProxyingTests {
     try await runPythonTests("replacement/" + name, wrapper: ["/usr/bin/unshare", "--net"])
   }
 
-  @Test("with scripted backends", arguments: ["proxying", "aggregation", "init_cluster"])
+  @Test(
+    "with scripted backends", arguments: ["proxying", "translation", "aggregation", "init_cluster"])
   func script(_ name: String) async throws { try await runScript(name) }
 
   @Test(

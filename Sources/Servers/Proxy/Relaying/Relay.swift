@@ -20,7 +20,8 @@ package protocol ProxyClient: Sendable {
 }
 
 /// Carries one request to its backend, and the response back. After a 101 response it copies bytes
-/// both ways, without parsing them. It reads from one side only while the other takes the data.
+/// both ways, or passes them through a `SessionTranslator`. It reads from one side only while the
+/// other takes the data.
 ///
 /// `@unchecked Sendable`: confined to the client's event loop, which also runs the backend's socket.
 package final class Relay: @unchecked Sendable {
@@ -34,6 +35,7 @@ package final class Relay: @unchecked Sendable {
   private var refusal: (status: Int, pod: ByteString, text: Bytes)?
   /// Set while the response is an HTML page of the `proxy` subresource.
   private var links: LinkRewriter?
+  private var translator: SessionTranslator?
   private var silentSeconds = 0.0
   private var isRechecking = false
   private var hasEnded = false
@@ -53,6 +55,9 @@ package final class Relay: @unchecked Sendable {
     guard proxy.count(weight, in: scopes) else { return nil }
     (self.proxy, self.route, self.client) = (proxy, route, client)
     (self.scopes, self.weight) = (scopes, weight)
+    translator = route.untranslatedSession.flatMap {
+      SessionTranslator($0, requestHeaders: client.request.headers)
+    }
   }
 
   deinit { _ = proxy.count(-weight, in: scopes) }
@@ -100,6 +105,10 @@ package final class Relay: @unchecked Sendable {
     request.headers = original.forwardedHeaders(for: route.purpose, proxy.options.frontProxy)
     if route.purpose == .session {
       guard isUpgrade else { throw .badRequest("Upgrade request required") }
+      if let translator {
+        request.method = "POST"
+        request.headers = translator.kubeletHeaders(from: request.headers)
+      }
       // The body is dropped: a kubelet would read options from a form, which admission has not seen.
       return request
     }
@@ -126,7 +135,15 @@ package final class Relay: @unchecked Sendable {
   private func handle(_ event: HTTP1Stream.Event) {
     silentSeconds = 0
     switch event {
+    case .head(101, let headers) where translator != nil:
+      translate { () throws(APIError) in try translator?.kubeletDidSwitch(headers) }
+    case .data(let bytes) where translator != nil:
+      translate { () throws(APIError) in try translator?.receive(fromKubelet: bytes) }
+    case .end(let error) where translator != nil && (error == nil || responder.hasBegun):
+      translate { () throws(APIError) in try translator?.kubeletDidClose() }
+
     case .head(let status, let headers):
+      translator = nil
       do throws(APIError) { try begin(status, headers) } catch { fail(error) }
     case .data(let bytes) where refusal != nil:
       refusal?.text += bytes
@@ -204,6 +221,38 @@ package final class Relay: @unchecked Sendable {
     if stream?.isWritable == false { responder.setReading(false) }
   }
 
+  /// Gives the translator its next input, and sends what results from it.
+  private func translate(_ step: () throws(APIError) -> Void) {
+    do { try step() } catch { return fail(error) }
+    guard let output = translator?.takeOutput(), let translator else { return }
+
+    if translator.phase != .opening, !responder.hasBegun {
+      responder.openTunnel { [weak self] in self?.translate(fromClient: $0) }
+      client.begin(status: 101, headers: translator.responseHeaders)
+    }
+    if !output.toKubelet.isEmpty { stream?.write(output.toKubelet) }
+    if !output.toClient.isEmpty { client.write(output.toClient) }
+
+    switch translator.phase {
+    case .opening: break
+    case .open:
+      if !responder.isWritable { stream?.setReading(false) }
+      if stream?.isWritable == false { responder.setReading(false) }
+    case .closing:
+      stream.take()?.close()
+      responder.setReading(true)
+    case .closed:
+      responder.end()
+      close()
+    }
+  }
+
+  private func translate(fromClient bytes: Bytes) {
+    if hasEnded { return }
+    silentSeconds = 0
+    translate { translator?.receive(fromClient: bytes, isReading: responder.isWritable) }
+  }
+
   // MARK: Ending
 
   private var silenceLimit: Double {
@@ -216,6 +265,7 @@ package final class Relay: @unchecked Sendable {
       }
     let idle = proxy.options.idleSeconds
     return client.isLongRunning && (responder.hasBegun || mayDelayHead)
+      && translator?.phase != .closing
       ? idle : min(idle, Double(ProxyLimits.backendSilenceSeconds))
   }
 

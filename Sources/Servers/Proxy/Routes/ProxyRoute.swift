@@ -16,6 +16,8 @@ package struct ProxyRoute: Sendable {
   var backend: Backend
   /// The path and query, percent-encoded.
   var target: ByteString
+  /// Set for a session at a kubelet that does not translate WebSockets itself.
+  var untranslatedSession: SessionTranslator.Session?
 
   /// Makes a backend's reference to itself lead through the proxy.
   func url(for reference: ByteString, below prefix: ByteString) -> ByteString {

@@ -39,7 +39,7 @@ package struct SubresourceRouter {
     let container = try container(query["container"] ?? "", of: pod)
     if pod.string("spec", "nodeName").isEmpty { return nil }
 
-    var backend = try kubelet(pod.string("spec", "nodeName"))
+    var backend = try kubelet(of: object(.nodes, pod.string("spec", "nodeName")))
     if query.flag("insecureSkipTLSVerifyBackend") == true {
       backend.tls = .kubelet(verifies: false)
     }
@@ -52,15 +52,21 @@ package struct SubresourceRouter {
   package func session(_ options: Value) throws(APIError) -> ProxyRoute {
     let pod = try object(.pods, name)
     var target = "/portForward/\(podPath)"
+    var session = SessionTranslator.Session.portForward
     if let action = path.subresource, action != "portforward" {
+      session = .command(options: options)
       target =
         "/\(action)/\(podPath)/\(escaped(try container(options.string("container"), of: pod)))"
     }
-    let node = pod.string("spec", "nodeName")
-    if node.isEmpty { throw .badRequest("pod \(name) does not have a host assigned") }
+    let nodeName = pod.string("spec", "nodeName")
+    if nodeName.isEmpty { throw .badRequest("pod \(name) does not have a host assigned") }
+
+    let node = try object(.nodes, nodeName)
+    let translates = node.list("status", "declaredFeatures").contains("ExtendWebSocketsToKubelet")
     return ProxyRoute(
-      purpose: .session, backend: try kubelet(node),
-      target: target + KubeletQuery(session: options).text)
+      purpose: .session, backend: try kubelet(of: node),
+      target: target + KubeletQuery(session: options).text,
+      untranslatedSession: translates ? nil : session)
   }
 
   private func container(_ requested: ByteString, of pod: Value) throws(APIError) -> ByteString {
@@ -78,8 +84,7 @@ package struct SubresourceRouter {
     )
   }
 
-  private func kubelet(_ name: ByteString) throws(APIError) -> Backend {
-    let node = try object(.nodes, name)
+  private func kubelet(of node: Value) throws(APIError) -> Backend {
     let addresses = node.list("status", "addresses")
     let preferred = addressTypes.flatMap { type in addresses.filter { $0.string("type") == type } }
     guard let address = preferred.first else {
@@ -137,7 +142,7 @@ package struct SubresourceRouter {
   }
 
   private func node(_ name: ByteString, port: ByteString) throws(APIError) -> Backend {
-    let kubelet = try kubelet(name)
+    let kubelet = try kubelet(of: object(.nodes, name))
     // Only the kubelet's port gets the client certificate.
     return port.isEmpty || Int(port) == kubelet.port
       ? kubelet : Backend(host: kubelet.host, port: Int(port) ?? 0)

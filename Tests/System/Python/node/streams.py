@@ -5,6 +5,7 @@ import os
 import pty
 import re
 import subprocess
+import time
 from pathlib import Path
 
 import images
@@ -76,7 +77,10 @@ def _copy(command: list[str]) -> None:
     file.write_bytes(data)
     run(*command, "cp", file, f"{POD}:/tmp/copied")
     file.unlink()
-    # cat stays until all is read: a socket that containerd has closed loses its unsent bytes when kubectl's ping arrives.
-    reading = ["timeout", "300", *command, "exec", "--stdin", POD, "--", "cat", "/tmp/copied", "-"]
-    with subprocess.Popen(reading, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as reader:
-        assert hashlib.sha256(reader.stdout.read(COPIED_BYTES)).digest() == hashlib.sha256(data).digest()
+    reading = ["timeout", "300", *command, "exec", POD, "--", "sh", "-c", "cat /tmp/copied; exit 7"]
+    with subprocess.Popen(reading, stdout=subprocess.PIPE) as reader:
+        digest = hashlib.sha256(reader.stdout.read(COPIED_BYTES - 1_000_000))
+        # The command ends meanwhile, and kubectl sends a ping every five seconds.
+        time.sleep(6)
+        digest.update(reader.stdout.read())
+    assert (digest.digest(), reader.returncode) == (hashlib.sha256(data).digest(), 7)
