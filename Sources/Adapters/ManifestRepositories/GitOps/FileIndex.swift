@@ -40,6 +40,7 @@ final class FileIndex {
   var hasParameters = false
   /// The names of the ConfigMaps and Secrets that may hold variables.
   private var variableSources: Set<ByteString> = []
+  private var fieldCopies: [String: FieldCopies] = [:]
   private var reducedObjects: [String: [Value]] = [:]
   private var kustomizations: [String: Kustomization?] = [:]
   private var references: [String: [(path: String, role: Kustomization.Role)]] = [:]
@@ -184,14 +185,13 @@ final class FileIndex {
     return parts
   }
 
-  /// Whether kustomize may copy a field from one of these objects to another.
-  func copiesFields(_ parts: Parts) -> Bool {
-    parts.settings.contains { file in
-      let fields = kustomization(at: file)?.content.object?.members.map { $0.name.lowercased() }
-      if fields?.contains(where: { $0 == "replacements" || $0 == "vars" }) == true { return true }
-      let text = ByteString(decoding: PathFile(path: file).contents ?? [])
-      return text.contains("ReplacementTransformer")
-    }
+  /// Returns what some settings of a build copy from one object to another.
+  func fieldCopies(in settings: [String]) -> [FieldCopies] {
+    settings.map { file in
+      let copies = fieldCopies[file] ?? FieldCopies(in: file)
+      fieldCopies[file] = copies
+      return copies
+    }.filter { !$0.isEmpty }
   }
 
   /// Whether some Kustomization may take variables from an object.

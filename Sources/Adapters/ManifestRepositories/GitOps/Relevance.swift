@@ -80,17 +80,17 @@ final class Relevance {
     }
     if needed.isEmpty { return [] }
 
-    // kustomize needs all objects to copy fields between them, and to find duplicates.
+    // kustomize needs all objects to find duplicates.
     let identities = objects.map {
       [
         $0.value["kind"], $0.value[path: "metadata", "namespace"],
         $0.value[path: "metadata", "name"],
       ]
     }
-    let isEntangled = index.copiesFields(parts) || Set(identities).count < identities.count
+    let hasDuplicates = Set(identities).count < identities.count
     // A file without an outline cannot be parsed, which kustomize reports.
     let unparsed = Set(parts.resources).subtracting(objects.map(\.origin))
-    return isEntangled ? Set(parts.all + [root.path]) : needed.union(unparsed)
+    return hasDuplicates ? Set(parts.all + [root.path]) : needed.union(unparsed)
   }
 
   private static func build(_ root: Kustomization, _ sync: Sync?) -> Build {
@@ -147,8 +147,15 @@ final class Relevance {
     }
   }()
 
-  /// Whether a patch of a build may change the folders that its orders apply.
+  /// Whether a patch or a replacement of a build may change the folders that its orders apply.
   private func patchesPaths(_ root: Kustomization, _ parts: FileIndex.Parts) -> Bool {
+    let copies = index.fieldCopies(in: parts.settings)
+    if Self.pathFields.contains(where: { field in
+      copies.contains { $0.writes(below: "spec.\(field)") }
+    }) {
+      return true
+    }
+
     var texts: [ByteString] = []
     for source in [root] + parts.settings.compactMap(index.kustomization(at:)) {
       let fields: [ByteString] = [
@@ -157,7 +164,6 @@ final class Relevance {
       texts += fields.flatMap { source.content.list($0) }.compactMap {
         $0.string ?? $0["patch"]?.string
       }
-      if index.copiesFields(FileIndex.Parts(settings: [source.path])) { return true }
     }
     for file in parts.settings where index.kustomization(at: file) == nil {
       texts.append(ByteString(decoding: PathFile(path: file).contents ?? []))

@@ -82,7 +82,7 @@ extension RepositoryReader {
 
     var outlined = Set(parts.resources).subtracting(needed)
     var (build, outcome) = try self.build(root, without: outlined)
-    // A patch may need one of those files.
+    // A patch or a replacement may need one of those files.
     if case .failure = outcome, !outlined.isEmpty {
       outlined = []
       (build, outcome) = try self.build(root, without: [])
@@ -175,15 +175,31 @@ extension RepositoryReader {
 
   /// Returns the files whose objects are part of the input, or are changed by a part of it.
   private func affectedFiles(of root: Kustomization, _ parts: FileIndex.Parts) -> Set<String> {
-    var affected = Set(parts.all.filter(isInput))
-    if affected.isEmpty || affected.count == parts.all.count { return affected }
-    if index.copiesFields(parts) { return Set(parts.all) }
-    for source in [root] + parts.settings.compactMap(index.kustomization(at:)) {
-      let settings = index.references(of: source).filter { $0.role != .resource }.flatMap {
-        index.kustomization(in: $0.path).map { index.parts(of: $0).all } ?? [$0.path]
+    let input = Set(parts.all.filter(isInput))
+    if input.isEmpty || input.count == parts.all.count { return input }
+
+    var affected = input
+    // The inner ones go first, because an outer one may copy a field from what they have changed.
+    for source in parts.settings.compactMap(index.kustomization(at:)).reversed() + [root] {
+      let settings =
+        [source.path]
+        + index.references(of: source).filter { $0.role != .resource }.flatMap {
+          index.kustomization(in: $0.path).map { index.parts(of: $0).all } ?? [$0.path]
+        }
+      let copies = index.fieldCopies(in: settings)
+      lazy var own = index.parts(of: source).all
+      func isCopiedFrom(_ file: String) -> Bool {
+        // The objects of a generator are in no file.
+        let generated = index.kustomization(at: file).map(Outline.generated(by:))?.map(\.value)
+        return (generated ?? index.reducedObjects(in: file)).contains { object in
+          copies.contains { $0.reads(kind: object.string("kind")) }
+        }
       }
-      if (settings + [source.path]).contains(where: isInput) {
-        affected.formUnion(index.parts(of: source).all)
+
+      if settings.contains(where: isInput)
+        || !copies.isEmpty && own.filter(affected.contains).contains(where: isCopiedFrom)
+      {
+        affected.formUnion(own)
       }
     }
     return affected

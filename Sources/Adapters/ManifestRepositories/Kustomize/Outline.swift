@@ -56,7 +56,7 @@ struct Outline {
     return objects
   }
 
-  private static func generated(by source: Kustomization) -> [RenderedObject] {
+  static func generated(by source: Kustomization) -> [RenderedObject] {
     generators.flatMap { field, kind in
       source.content.list(field).map { entry in
         let metadata = Value.emptyObject.with("name", entry["name"]).with(

@@ -531,6 +531,24 @@ class SingleFiles(Deployments):
         control("validate", "--ignore-missing-schemas", "--strict-references", "app0/a.yaml", cwd=self.root, env=environment)
         self.assertEqual((self.folder / "runs").read_text(), "\n")
 
+    def test_replacements_tie_only_their_sources_to_other_objects(self):
+        def replacing(field):
+            target = {"select": {"name": "shop"}, "fieldPaths": [f"spec.{field}"], "options": {"create": True}}
+            return {"resources": ["shop.yaml", "mail.yaml", "source.yaml"],
+                    "replacements": [{"source": {"kind": "ConfigMap", "fieldPath": f"data.{field}"}, "targets": [target]}]}
+
+        self.write(bootstrap(flux("apps", "apps")) | {
+            "apps/kustomization.yaml": replacing("targetNamespace"),
+            "apps/source.yaml": [config_map("a", targetNamespace="default", path="new")],
+            "apps/shop.yaml": [flux("shop", "shop")], "apps/mail.yaml": [flux("mail", "mail")],
+            "shop/a.yaml": [pod("a")], "mail/a.yaml": [config_map("B")], "new/a.yaml": [pod("a")]})
+        for name in "shop/a.yaml", "apps/shop.yaml":
+            self.assert_clean(name)
+        self.assert_errors(["apps/source.yaml"], {"mail/a.yaml": "metadata.name"})
+
+        self.write({"apps/kustomization.yaml": replacing("path")})
+        self.assert_errors(["new/a.yaml"], {"new/a.yaml": "Flux has no default"})
+
 
 if __name__ == "__main__":
     unittest.main()
