@@ -22,7 +22,8 @@ struct Artifact {
 
     /// Returns nil unless it copies one file or one whole folder.
     init?(_ copy: Value) {
-      let (from, to) = (copy.string("from"), copy.string("to"))
+      let from = copy.string("from")
+      let to = copy.string("to")
       let steps = Sync.steps(of: from)
       let takesContents = steps.last == "**"
       guard let alias = steps.first else { return nil }

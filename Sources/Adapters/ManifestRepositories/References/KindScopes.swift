@@ -18,7 +18,8 @@ struct KindScopes {
   }
 
   func scope(of object: Value) -> Scope {
-    let (apiVersion, kind) = (object.string("apiVersion"), object.string("kind"))
+    let apiVersion = object.string("apiVersion")
+    let kind = object.string("kind")
     if let type = ResourceTable.kubernetes.type(apiVersion: apiVersion, kind: kind) {
       return type.isNamespaced ? .namespaced : .cluster
     }

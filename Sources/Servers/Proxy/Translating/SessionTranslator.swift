@@ -44,10 +44,12 @@ struct SessionTranslator {
     let clientProtocol: ByteString
     switch session {
     case .command(let options):
-      (clientProtocol, kubeletProtocol) = ("v5.channel.k8s.io", "v4.channel.k8s.io")
+      clientProtocol = "v5.channel.k8s.io"
+      kubeletProtocol = "v4.channel.k8s.io"
       command = RemoteCommand(options)
     case .portForward:
-      (clientProtocol, kubeletProtocol) = ("SPDY/3.1+portforward.k8s.io", "portforward.k8s.io")
+      clientProtocol = "SPDY/3.1+portforward.k8s.io"
+      kubeletProtocol = "portforward.k8s.io"
     }
     guard let socket = WebSocket(requestHeaders), socket.protocols.contains(clientProtocol),
       let headers = socket.responseHeaders(protocol: clientProtocol)
