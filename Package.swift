@@ -541,6 +541,7 @@ let package = Package(
         "HTTPTransport", "Identity", "JobObjects", "Jobs", "KeelsonClient", "Kinds",
         "KubernetesAPI",
         "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics", "KubernetesRuntime",
+        "KubernetesWebhooks",
         "LinuxEnvironment", "MVCC", "Member", "StoredObjects", "ObjectPrinting", "PeerTransport",
         "Primitives", "Proxy", "Recovery", "Registry", "ReplicaCore", "Replication", "Requests",
         "S3",

@@ -20,6 +20,11 @@ extension AuditRecord {
       line.append(#","impersonatedUser":"#)
       Self.append(impersonated, to: &line)
     }
+    if let impersonationConstraint {
+      line.append(#","authenticationMetadata":{"impersonationConstraint":"#)
+      line.appendText(impersonationConstraint)
+      line.append("}")
+    }
     line.append(",")
     line.appendMember("sourceIPs", addresses)
     line.appendMember("userAgent", userAgent)

@@ -28,6 +28,8 @@ public struct AuditRecord: Sendable {
   let received: Int64
   public let level: AuditLevel
   public var impersonated: UserInfo?
+  /// The verb that allowed a constrained impersonation, such as `impersonate:user-info`.
+  public var impersonationConstraint: ByteString?
   private(set) var object = Object()
   /// The request body as JSON.
   private(set) var body: Bytes?
@@ -112,6 +114,9 @@ public struct AuditRecord: Sendable {
 
   /// Records a failed authorization as kube-apiserver does: with a reason, and without a decision.
   package mutating func setAuthorizationFailure() { decision = (nil, "internal error") }
+
+  /// The request itself then gets no decision, because it is not known whose it is.
+  package mutating func setImpersonationDenied() { decision = (nil, "") }
 
   package mutating func setRequestName(_ name: ByteString) { object.name = name }
 

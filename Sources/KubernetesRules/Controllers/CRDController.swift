@@ -113,6 +113,12 @@ struct CRDController: ObjectController {
           "Established", true, "InitialNamesAccepted", "the initial names have been accepted")
       }
     }
+    if let approval = APIApproval(of: crd) {
+      conditions.set(
+        "KubernetesAPIApprovalPolicyConformant", approval.state == .approved,
+        approval.state.rawValue,
+        approval.message)
+    }
     let errors = StoredCRDs.structureErrors(in: crd).map(\.description)
     if errors.isEmpty {
       conditions.remove("NonStructuralSchema")

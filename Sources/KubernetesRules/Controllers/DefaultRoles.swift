@@ -50,7 +50,7 @@ struct DefaultRoles: ObjectController {
       {
         return waiting.append(key)
       }
-      return pass.create(item.type, in: item.namespace, item.object)
+      return pass.create(item.type, in: item.namespace, try Self.newObject(item, in: view))
     }
     guard let old = try? record.object(item.type, in: "\(BootstrapPolicy.group)/v1"),
       old.metadata[\.annotations]?[BootstrapPolicy.automatic] != "false"
@@ -63,6 +63,24 @@ struct DefaultRoles: ObjectController {
     }
     let change = Self.change(from: ClusterRole(old), to: ClusterRole(item.object))
     if !change.isEmpty { pass.patch(record, item.type, change.raw) }
+  }
+
+  /// Returns the object to create. The binding `system:public-info-viewer` was split from `system:discovery`, and starts
+  /// as its copy if that has opted out of updates, so that anonymous users do not get back what was taken from them.
+  private static func newObject(_ item: BootstrapPolicy.Item, in view: some StoreView)
+    throws(StoreFailure) -> Value
+  {
+    guard item.type.isA(.clusterRoleBindings),
+      item.object.metadata.text(\.name) == "system:public-info-viewer",
+      let record = try view.record(item.type.key(namespace: nil, name: "system:discovery")),
+      let origin = StoredValue(record.value).object,
+      origin.metadata[\.annotations]?[BootstrapPolicy.automatic] == "false"
+    else { return item.object }
+
+    return ClusterRoleBinding(item.object).changed {
+      $0.metadata[\.annotations] = origin.metadata[\.annotations]
+      $0.subjects = ClusterRoleBinding(origin).subjects
+    }.raw
   }
 
   /// Deletes the retired role and its binding, unless a change to either shows that they are in use.

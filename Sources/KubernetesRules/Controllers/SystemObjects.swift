@@ -27,7 +27,8 @@ struct SystemObjects: ObjectController {
   private let keys = Set(orderedKeys)
 
   /// The keys of all system objects, in dependency order.
-  private static let orderedKeys = always.map(\.key) + [authenticationKey] + serviceKeys
+  private static let orderedKeys =
+    always.map(\.key) + [authenticationKey, tokenTrackingKey] + serviceKeys
 
   init(_ cluster: ClusterDescription) { self.cluster = cluster }
 
@@ -50,6 +51,7 @@ struct SystemObjects: ObjectController {
   ) throws(StoreFailure) {
     var items = Self.serviceKeys.contains(key) ? try service(in: view) : Self.always
     if key == Self.authenticationKey { items = Self.authentication(cluster, try view.record(key)) }
+    if key == Self.tokenTrackingKey { items = [Self.tokenTracking(since: pass.time)] }
     guard let item = items.first(where: { $0.key == key }) else { return }
     guard let record = try view.record(key) else {
       return pass.create(item.type, in: item.namespace, item.object)
@@ -77,6 +79,15 @@ struct SystemObjects: ObjectController {
     namespaceNames.map { Item(type: .namespaces, object: named($0)) } + priorityClasses
 
   static let namespaceNames = ["default", "kube-system", "kube-public", "kube-node-lease"]
+
+  private static let tokenTrackingKey = tokenTracking(since: "").key
+
+  /// Tells kube-controller-manager since which day the Secrets of tokens show when they were last used.
+  private static func tokenTracking(since time: Value) -> Item {
+    var object = ConfigMap(named("kube-apiserver-legacy-service-account-token-tracking"))
+    object.data = ["since": ByteString((time.string ?? "").prefix(10))]
+    return Item(type: .builtIn("configmaps"), namespace: "kube-system", object: object.raw)
+  }
 
   private static var priorityClasses: [Item] {
     func item(_ name: ByteString, _ value: Int64, _ description: ByteString) -> Item {

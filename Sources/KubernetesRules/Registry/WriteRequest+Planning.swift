@@ -59,6 +59,7 @@ extension WriteRequest {
     let allocator = isService ? allocator : nil
     auditAnnotations?.removeAll()
     admission.auditAnnotations = auditAnnotations
+    admission.podSecurityTally = podSecurityTally
     admission.settings = settings
     admission.quotas = quotas
     admission.lookUp = lookUp

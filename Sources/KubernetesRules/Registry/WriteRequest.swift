@@ -69,6 +69,7 @@ public struct WriteRequest: Sendable {
   /// Reads further records while planning, and may block. Set it if `needsLookUp`.
   public var lookUp: RecordLookUp?
   public var auditAnnotations: AuditAnnotations?
+  package var podSecurityTally: PodSecurityTally?
   /// Whether the object stays in its stored version, so that a metadata-only write needs no conversion webhook.
   public var keepsVersion = false
   /// Whether a deletion or a merge patch of metadata leaves the rest of the object exactly as it is stored.

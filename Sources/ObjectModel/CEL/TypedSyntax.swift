@@ -5,13 +5,16 @@ struct TypedSyntax {
   let root: Syntax
   private let compiler: Compiler
 
-  init(_ source: ByteString, variables: [ExpressionVariable]) throws(ExpressionIssues) {
+  init(_ source: ByteString, variables: [ExpressionVariable], allowsPatchTypes: Bool = false)
+    throws(ExpressionIssues)
+  {
     do throws(SyntaxError) {
       root = try Parser.parse(source)
     } catch {
       throw ExpressionIssues([error], in: source)
     }
-    var compiler = Compiler(variables: variables, requiresHomogeneousLiterals: true)
+    var compiler = Compiler(
+      variables: variables, requiresHomogeneousLiterals: true, allowsPatchTypes: allowsPatchTypes)
     compiler.inferredTypes = [:]
     compiler.defersPatternErrors = true
     _ = compiler.part(root)

@@ -55,6 +55,8 @@ public enum StorageVersion {
       case .object(var crd) = object, case .object(var spec)? = object["spec"]
     else { return RetiredVersion.converted(json: object) }
     crd["apiVersion"] = "apiextensions.k8s.io/v1"
+    // A CRD from before Kubernetes 1.15 lacks this field, and its objects have never been pruned.
+    if spec["preserveUnknownFields"] == nil { spec["preserveUnknownFields"] = true }
     let shared: [(name: ByteString, value: Value?)] = [
       ("schema", spec["validation"]), ("subresources", spec["subresources"]),
       ("additionalPrinterColumns", spec["additionalPrinterColumns"]),

@@ -10,6 +10,10 @@ internal import KeelsonRegistry
 internal import KeelsonRequests
 internal import KeelsonSerialization
 internal import Synchronization
+internal import KeelsonControllers
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonAuthentication
+internal import KeelsonMVCC
 
 extension KubernetesAPI {
   /// A write of the server's own.
@@ -24,7 +28,47 @@ extension KubernetesAPI {
   public func perform(
     _ change: InternalWrite, group: ByteString, plural: ByteString, namespace: ByteString? = nil
   ) throws(APIError) {
-    guard let kinds = try? context.kinds.current() else { throw .unreadableStore }
+    let failure = Mutex<APIError?>(nil)
+    let done = DispatchSemaphore(value: 0)
+    try context.transaction(for: change, group: group, plural: plural, namespace: namespace).run {
+      outcome in
+      if case .failure(let error) = outcome { failure.withLock { $0 = error } }
+      done.signal()
+    }
+    done.wait()
+    if let error = failure.withLock({ $0 }) { throw error }
+  }
+
+  /// Lets the authenticator label the Secrets of the tokens that are used.
+  func recordTokenUses() {
+    context.access.authenticator.tokenUses.start { [weak context] token, patch, completion in
+      let change = InternalWrite.patch(token.name, subresource: nil, patch)
+      let namespace = token.namespace
+      let isAccepted = context?.readers.submit { [context] in
+        guard let context, !context.streams.isClosed, !context.isPausedForMigration,
+          let write = try? context.transaction(
+            for: change, group: "", plural: "secrets", namespace: namespace)
+        else { return completion() }
+        write.run { _ in completion() }
+      }
+      if isAccepted != true { completion() }
+    }
+  }
+}
+
+extension KubernetesContext {
+  /// Whether another store is being copied into this one, so that the server must write nothing of its own.
+  var isPausedForMigration: Bool {
+    let key = ControllerPause.key
+    return member.store.get(key, in: 0..<key.count).record.map { $0.lease != .none } ?? false
+  }
+
+  /// Prepares a write of the server's own. May block on disk I/O.
+  fileprivate func transaction(
+    for change: KubernetesAPI.InternalWrite, group: ByteString, plural: ByteString,
+    namespace: ByteString?
+  ) throws(APIError) -> ObjectTransaction {
+    guard let kinds = try? self.kinds.current() else { throw .unreadableStore }
     guard let type = kinds.type(group: group, plural: plural) else { throw .unknownResource }
     var options = WriteOptions()
     (options.userAgent, options.requester) = ("keelson", .administrator("system:apiserver"))
@@ -46,14 +90,7 @@ extension KubernetesAPI {
       case .delete(let name): try request(.delete, name)
       }
     (write.isInternal, write.builtInAuthor) = (true, "apiserver")
-    let failure = Mutex<APIError?>(nil)
-    let done = DispatchSemaphore(value: 0)
-    ObjectTransaction(write, of: type, in: context.writes, on: .init(context)).run { outcome in
-      if case .failure(let error) = outcome { failure.withLock { $0 = error } }
-      done.signal()
-    }
-    done.wait()
-    if let error = failure.withLock({ $0 }) { throw error }
+    return ObjectTransaction(write, of: type, in: writes, on: .init(self))
   }
 }
 

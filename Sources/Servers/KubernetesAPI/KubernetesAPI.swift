@@ -13,6 +13,7 @@ public import KeelsonMember
 public import KeelsonPrimitives
 internal import KeelsonProxy
 internal import KeelsonRequests
+internal import Synchronization
 
 /// The Kubernetes API of a member: typed objects over HTTP, for kubectl and other Kubernetes clients.
 ///
@@ -86,6 +87,9 @@ public struct KubernetesAPI: HTTPHandler {
     _ = try? CertificateIssuer.makeCA(commonName: "unused", validSeconds: 1)
   }
 
+  /// Makes `/readyz` fail until `startControllers` has created the default objects.
+  public func delayReadiness() { context.awaitsDefaultObjects.store(true, ordering: .releasing) }
+
   /// Starts the controllers, which run while this member is the leader. Call it once. It does nothing after
   /// `stopControllers`.
   /// - Parameter onReady: called once, when the default objects exist or this member is not going to create them.
@@ -111,8 +115,13 @@ public struct KubernetesAPI: HTTPHandler {
       (cluster.serverAddresses, cluster.serverPort) = ([endpoint.address], endpoint.port)
       Task { await registration.run(endpoint) }
     }
+    recordTokenUses()
     let thread = ControllerThread(context, cluster, selection, log: log)
-    if try !controllers.start(thread, onReady: onReady) { onReady() }
+    let finish: @Sendable () -> Void = { [weak context] in
+      context?.awaitsDefaultObjects.store(false, ordering: .releasing)
+      onReady()
+    }
+    if try !controllers.start(thread, onReady: finish) { finish() }
   }
 
   /// Lets the controllers publish and sign with other CAs from now on. Thread-safe.

@@ -219,14 +219,17 @@ struct RequestPipeline: Sendable {
     let path: RequestPath
     do throws(APIError) { path = try RequestPath(call.request.path, in: call.kinds) } catch {
       if mayLackCRD { return .suspend(Self.rerunAfterReadBarrier) }
-      // 403 takes precedence over 404, so that unauthorized clients cannot learn which resources exist.
-      try call.authorize(AuthorizationAttributes(call.attributes, call.query))
-      throw error
+      try rejectUnrouted(error)
     }
     switch path {
     case .objects(let path):
       let isWatch = call.query.flag("watch") ?? false
-      let verb = try path.verb(method: call.request.method, isWatch: isWatch)
+      let verb: Verb
+      do throws(APIError) {
+        verb = try path.verb(method: call.request.method, isWatch: isWatch)
+      } catch {
+        try rejectUnrouted(error)
+      }
       route = .resource(verb, path)
       let crd = path.resource.type.flatMap { $0.isCustom ? call.results.served.crd(of: $0) : nil }
       return .resolved(RequestTarget(subject: RequestSubject(verb, path), crd: crd))
@@ -234,6 +237,12 @@ struct RequestPipeline: Sendable {
     case .other: if mayLackCRD { return .suspend(Self.rerunAfterReadBarrier) }
     }
     return .proceed
+  }
+
+  /// 403 takes precedence over 404 and 405, so that unauthorized clients cannot learn which resources exist.
+  private func rejectUnrouted(_ error: APIError) throws(APIError) -> Never {
+    try call.authorize(AuthorizationAttributes(call.attributes, call.query))
+    throw error
   }
 
   /// Whether an unknown path may belong to a CRD that this member has not applied or read yet.
@@ -255,7 +264,9 @@ struct RequestPipeline: Sendable {
 
   /// Authorizes the request with RBAC and the Node authorizer. Only `GET /version` is exempt.
   private func authorize() throws(APIError) -> StageOutcome {
-    if case .document(.version) = route, call.request.method == "GET" { return .proceed }
+    if case .document(.version) = route, call.request.method == "GET", call.mayGetPublicPaths {
+      return .proceed
+    }
     try call.authorize(attributes)
     return .authorized
   }
@@ -316,7 +327,9 @@ struct RequestPipeline: Sendable {
       try execute(verb, path)
     case .document(let document): call.serve(document)
     case .nonResource:
-      if HealthEndpoints.serve(call, isAuthorized: true) || HealthEndpoints.serveMetrics(call) {
+      if HealthEndpoints.serve(call, isAuthorized: true) || HealthEndpoints.serveMetrics(call)
+        || HealthEndpoints.serveStatus(call)
+      {
         break
       }
       if let document = IssuerDocument(path: call.request.path), call.request.method == "GET" {
@@ -399,7 +412,7 @@ struct RequestPipeline: Sendable {
 
   /// Records the response in the audit log and the metrics, before the client can see it.
   private static func audit(_ call: KubernetesCall, status: Int, isComplete: Bool) {
-    call.audit?.recordResponse(status)
+    call.audit?.recordResponse(status, isComplete: isComplete)
     call.recordMetrics(status, isComplete: isComplete)
   }
 

@@ -54,6 +54,8 @@ package final class RequestAuthenticator: Sendable {
 
   package var rules: TokenRules { configuration.tokenRules }
 
+  package var tokenUses: TokenUseRecorder { accounts.uses }
+
   package var authorizesAnonymous: Bool { configuration.anonymous == .authorized }
 
   // MARK: Requests

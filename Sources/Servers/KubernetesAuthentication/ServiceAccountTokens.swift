@@ -18,7 +18,7 @@ final class ServiceAccountTokens: Sendable {
     let keyID: ByteString?
     /// The store keys of the objects that the token is bound to.
     let requiredKeys: [Bytes]
-    let requester: UserInfo
+    var requester: UserInfo
     /// The mod revisions of the bound objects at the last successful validation. Empty before the first.
     var revisions: [Revision] = []
     /// The Unix time at which the cached validation expires, even if the bound objects do not change.
@@ -31,6 +31,10 @@ final class ServiceAccountTokens: Sendable {
   private let metrics: AuthenticationMetrics
   private let clock = LinuxClock()
   private let verified = TokenVerificationCache<Verified>()
+  let uses = TokenUseRecorder()
+
+  /// How soon a use of a stored token is recorded again if its Secret does not show it.
+  private static let retrySeconds: Int64 = 60
 
   init(
     _ rules: TokenRules, _ keyring: TokenKeyring, _ store: DecryptingStore,
@@ -101,6 +105,7 @@ final class ServiceAccountTokens: Sendable {
         found.append(needsRead ? try store.readRecord(key) : resident.map(StoredRecord.init))
       }
       cached.end = .max
+      if claims.isStored { noteUse(of: text, &cached, found, at: now) }
       if let errorMessage = claims.errorMessage(of: text, about: found, at: now, end: &cached.end) {
         return isFinalAttempt ? .unauthenticated(errorMessage) : nil
       }
@@ -109,6 +114,20 @@ final class ServiceAccountTokens: Sendable {
     }
     if let renewal = claims.renewal { metrics.noteRenewable(isStale: now > renewal) }
     return .user(cached.requester, audiences: shared)
+  }
+
+  /// Records the use of a token from a Secret, also of an invalidated one.
+  /// - Parameter records: the ServiceAccount and the Secret.
+  private func noteUse(
+    of text: ByteString, _ cached: inout Verified, _ records: [StoredRecord?], at now: Int64
+  ) {
+    guard records.count > 1, let account = records[0],
+      let secret = records[1].flatMap(StoredToken.init), secret.holds(text)
+    else { return }
+
+    cached.requester.hasGeneratedToken = secret.isGenerated(for: account)
+    let lastSecondOfDay = now - now % 86_400 + 86_399
+    cached.end = uses.note(secret, at: now) ? lastSecondOfDay : now + Self.retrySeconds
   }
 
   private static func list(_ audiences: [ByteString]) -> ByteString {

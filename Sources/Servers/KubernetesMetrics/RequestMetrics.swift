@@ -73,6 +73,7 @@ public final class RequestMetrics: Sendable {
   package let authorization = AuthorizationMetrics()
   package let decodeErrors = DecodeErrorMetrics()
   package let webhooks = WebhookMetrics()
+  package let podSecurity = PodSecurityMetrics()
   package let inflight = InflightRequests()
   package let controllerWriteFailures = Atomic<Int>(0)
   private let state = Mutex(State())
@@ -150,6 +151,7 @@ public final class RequestMetrics: Sendable {
     authorization.register(in: registry)
     decodeErrors.register(in: registry)
     webhooks.register(in: registry)
+    podSecurity.register(in: registry)
     inflight.register(in: registry)
     registry.computed(
       "keelson_controller_write_failures_total",

@@ -21,8 +21,13 @@ package final class WebhookClient: Sendable {
     /// The number of calls in flight, in total and for each webhook.
     var count = 0
     var counts: [ByteString: Int] = [:]
-    /// Parsed CA bundles, keyed by their PEM.
-    var trusts: [Bytes: ServerTrust] = [:]
+    var trusts: [TrustKey: ServerTrust] = [:]
+  }
+
+  private struct TrustKey: Hashable {
+    /// The CA bundle in PEM.
+    let authorities: Bytes
+    let user: WebhookCredentials.User?
   }
 
   /// The maximum number of cached CA bundles. At the limit, the cache is cleared.
@@ -31,6 +36,7 @@ package final class WebhookClient: Sendable {
   private let store: DecryptingStore
   private let metrics: WebhookMetrics
   private let readers: ReaderPool
+  private let credentials: AdmissionCredentials
   private let memory = ByteBudget(limit: KubernetesLimits.webhookBytes)
   private let connections = HTTP1ConnectionPool(
     countMax: KubernetesLimits.idleWebhookConnections,
@@ -38,7 +44,11 @@ package final class WebhookClient: Sendable {
   private let clock = LinuxClock()
   private let state = Mutex(State())
 
-  package init(_ store: DecryptingStore, _ metrics: WebhookMetrics, _ readers: ReaderPool) {
+  package init(
+    _ store: DecryptingStore, _ metrics: WebhookMetrics, _ readers: ReaderPool,
+    credentials: AdmissionCredentials = AdmissionCredentials()
+  ) {
+    self.credentials = credentials
     self.store = store
     self.metrics = metrics
     self.readers = readers
@@ -141,8 +151,11 @@ package final class WebhookClient: Sendable {
     let address = call.address
     let path = address.path(timeoutSeconds: Int64(seconds.rounded(.up)))
     let title = "Post \"https://\(address.authority)\(path)\": "
+    let user = user(for: call)
     let trust: ServerTrust
-    do throws(TransportError) { trust = try self.trust(address.caBundle) } catch {
+    do throws(TransportError) {
+      trust = try self.trust(TrustKey(authorities: address.caBundle, user: user))
+    } catch {
       return completion(.unusable("unable to load root certificates: \(error.message)"))
     }
     let endpoint: Endpoint
@@ -155,6 +168,7 @@ package final class WebhookClient: Sendable {
     request.headers = [
       ("content-type", "application/json"), ("accept", "application/json, */*"),
     ]
+    if let token = user?.token { request.headers.append("authorization", "Bearer " + token) }
     request.body = body
     request.room = { share.take($0) }
     request.send(
@@ -194,12 +208,21 @@ package final class WebhookClient: Sendable {
     return .tcp(host: String(target.host), port: target.port)
   }
 
-  private func trust(_ authorities: Bytes) throws(TransportError) -> ServerTrust {
-    if let cached = state.withLock({ $0.trusts[authorities] }) { return cached }
-    let trust = try ServerTrust(authorities: authorities)
+  private func user(for call: some WebhookRequest) -> WebhookCredentials.User? {
+    guard credentials.mutating != nil || credentials.validating != nil,
+      let call = call as? WebhookCall
+    else { return nil }
+    let known = call.isMutating ? credentials.mutating : credentials.validating
+    return known?.user(forHost: call.address.host, port: call.address.port)
+  }
+
+  private func trust(_ key: TrustKey) throws(TransportError) -> ServerTrust {
+    if let cached = state.withLock({ $0.trusts[key] }) { return cached }
+    let identity = key.user.flatMap { user in user.chain.map { ($0, user.key) } }
+    let trust = try ServerTrust(authorities: key.authorities, identity: identity)
     state.withLock { state in
       if state.trusts.count >= Self.trustsMax { state.trusts = [:] }
-      state.trusts[authorities] = trust
+      state.trusts[key] = trust
     }
     return trust
   }

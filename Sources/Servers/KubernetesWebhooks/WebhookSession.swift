@@ -6,9 +6,12 @@ package import KeelsonRegistry
 package struct WebhookSession: Sendable {
   private let client: WebhookClient
   private let memory: ByteBudget.Share
-  private let deadline = ContinuousClock.now + .seconds(KubernetesLimits.webhookSeconds)
+  private let deadline: ContinuousClock.Instant
 
-  package init(_ client: WebhookClient) {
+  /// - Parameter timeout: the client's own limit for the request.
+  package init(_ client: WebhookClient, timeout: Duration? = nil) {
+    let limit = Duration.seconds(KubernetesLimits.webhookSeconds)
+    deadline = .now + min(limit, timeout ?? limit)
     self.client = client
     memory = client.share()
   }
@@ -24,7 +27,8 @@ package struct WebhookSession: Sendable {
       switch calls {
       case .admission(let calls):
         try client.invoke(calls, seconds: seconds, holding: memory) {
-          completion($0.map(WebhookReplies.admission))
+          // A call that the deadline has cut short must not count as a failure that its policy may ignore.
+          completion(.now < deadline ? $0.map(WebhookReplies.admission) : .failure(.requestTimeout))
         }
       case .conversion(let call):
         try client.invoke(call, seconds: seconds, holding: memory) {

@@ -3,12 +3,22 @@ import KeelsonPrimitives
 
 /// One CEL conformance case.
 struct ConformanceCase {
-  /// Thrown for a case about a feature that Kubernetes' CEL lacks.
+  /// Thrown for a case about a feature that Kubernetes' CEL lacks, or has in another form.
   struct OutOfScope: Error {}
 
-  /// The cases that expect an error from a presence test on a value without fields. Kubernetes reports none.
-  private static let strictPresenceTests: [ByteString] = [
+  /// The cases that Kubernetes does not pass either. See `KubernetesDialectTests`.
+  private static let departures: [ByteString] = [
     "optionals/map_null_entry_no_such_key", "optionals/map_present_key_invalid_field",
+    "qualified_identifier_resolution/map_value_repeat_key", "int64_math/unary_minus_not_bool",
+    "value_errors/indexof_out_of_range", "value_errors/lastindexof_out_of_range",
+    "duration_converters/get_milliseconds",
+    // Kubernetes has an earlier version of `format`.
+    "format/default precision for fixed-point clause with",
+    "format/default precision for scientific notation with",
+    "format/positive infinity", "format/negative infinity", "format/NaN support for decimal",
+    "format/list support",
+    "format/map support", "format/dyntype NaN", "format/dyntype support for lists",
+    "format/dyntype support for maps",
   ]
 
   let name: ByteString
@@ -26,7 +36,7 @@ struct ConformanceCase {
     source = test.text("expr") ?? ""
     checking = test.word("disable_check") == "true" ? .none : .language
     isCheckOnly = test.word("check_only") == "true"
-    if Self.strictPresenceTests.contains(name) { throw OutOfScope() }
+    if Self.departures.contains(where: name.hasPrefix) { throw OutOfScope() }
     if test.text("container")?.contains("conformance") == true
       || source.contains("TestAllTypes")
       || source.contains("google.protobuf.")

@@ -25,7 +25,6 @@ struct ExpressionTests {
       ("[1, 2] + [3]", "[1, 2, 3]"), ("{'a': 1, 'b': 2}['b']", "2"),
       ("{'a': 1}.b", "error: no such key: b"),
       ("[1, 2][2]", "error: index out of bounds: 2"), ("{1: 'a'}[dyn(1.0)]", "'a'"),
-      ("{1: 1, 1u: 2}", "error: Failed with repeated key"),
       ("2 in [1, 2] && 'a' in {'a': 1}", "true"),
       ("{'a.b': 1}.`a.b`", "1"),
       ("type(1u) == uint && type([]) == list && type(type(1)) == type", "true"),

@@ -25,6 +25,8 @@ indirect enum ModelTerm {
     case .int(let number): number < 0 ? "(\(number))" : "\(number)"
     case .bool(let boolValue): "\(boolValue)"
     case .text(let text): "'\(text)'"
+    // `[]` has no element type, and is not evaluated as the right operand of `in`.
+    case .list(let elements) where elements.isEmpty: "lists.range(0)"
     case .list(let elements): "[\(elements.map(\.source).joined(separator: ", "))]"
     case .variable(let name): name
     case .arithmetic(let name, let left, let right), .comparison(let name, let left, let right):

@@ -13,7 +13,7 @@ extension ExpressionValue {
     case .double(let number): return "\(number)d"
     case .string(let text): return "'\(text)'"
     case .bytes(let bytes): return "b\(bytes)"
-    case .timestamp(let time): return time.nanoText
+    case .timestamp(let time, _): return time.nanoText
     case .duration(let nanoseconds): return "\(nanoseconds)ns"
     case .list(let list):
       let parts = ((try? list.elements()) ?? []).map(\.described)

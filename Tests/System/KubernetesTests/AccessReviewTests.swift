@@ -30,7 +30,10 @@ struct AccessReviewTests {
 
   @Test(
     "on a member of its own",
-    arguments: ["reports", "escalation", "paths", "history", "sign_in", "hardening", "formats"])
+    arguments: [
+      "reports", "escalation", "paths", "history", "sign_in", "hardening", "formats", "admission",
+      "custom_resources",
+    ])
   func script(_ name: String) async throws { try await runPythonTests("review/" + name) }
 
   @Test("every shown author is right", arguments: TestSettings.seeds(1, long: 5))

@@ -24,7 +24,8 @@ extension AdmissionChain {
   public func chargeQuotas(
     _ object: Value, replacing old: Value?
   ) throws(APIError) -> [RelatedRecord] {
-    guard let quotas, settings.enables(.resourceQuota) else { return [] }
+    guard quotas != nil || !settings.limitedResources.isEmpty, settings.enables(.resourceQuota)
+    else { return [] }
     if let old {
       guard Self.canIncreaseUsage(target.type, subresource: subresource) else { return [] }
       // No other pod update changes the pod's quota scopes or usage.
@@ -36,6 +37,9 @@ extension AdmissionChain {
     }
     let type = target.type
     let new = CountedObject(object, type)
+    try requireQuota(for: new, replacing: old)
+    guard let quotas, quotas.areCharged else { return [] }
+
     let matching = quotas.quotas.filter { $0.concerns(new, type) }
     let containers =
       Pod(object).spec.containers.count + Pod(object).spec.initContainers.count
@@ -58,6 +62,21 @@ extension AdmissionChain {
       }
     }
     return related
+  }
+
+  /// Rejects new usage of a limited resource for which the namespace has no quota.
+  private func requireQuota(for new: CountedObject, replacing old: Value?) throws(APIError) {
+    let type = target.type
+    for limited in settings.limitedResources
+    where limited.applies(to: type) && target.namespace != nil {
+      let amounts = new.amounts(at: target.stamp.seconds).remainder(without: ResourceList())
+      let former = old.map { CountedObject($0, type).amounts(at: target.stamp.seconds) }
+      if amounts.remainder(without: former ?? ResourceList()).isEmpty { return }
+
+      if let message = limited.errorMessage(for: new, type, using: amounts, quotas?.quotas ?? []) {
+        throw forbidden(message)
+      }
+    }
   }
 
   /// Returns the write that adds `added` to the quota's usage.

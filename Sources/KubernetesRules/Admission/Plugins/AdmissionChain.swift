@@ -27,6 +27,7 @@ public struct AdmissionChain: Sendable {
   /// The namespace's ResourceQuotas; nil if none applies.
   public var quotas: NamespaceQuotas?
   public var auditAnnotations: AuditAnnotations?
+  package var podSecurityTally: PodSecurityTally?
   /// The authorizer and the request's verb, for permissions that depend on the object; nil if the user is exempt.
   public var authorization: (authorizer: any Authorizer, verb: ByteString)?
   /// Reads at most so many records at a key or below a prefix. Nil unless `looksUp` asks for it.

@@ -148,6 +148,12 @@ public struct AdmissionPolicies: Sendable {
     return stored.mutating.filter { $0.mayMatch(request) }.map { ($0.policy, $0.bindings) }
   }
 
+  /// Returns the position of a webhook among all those of its kind. Cost: O(webhooks).
+  func index(of webhook: Webhook) -> Int {
+    let earlier = (stored?.webhooks ?? []).prefix { $0.identity != webhook.identity }
+    return earlier.count { $0.isMutating == webhook.isMutating }
+  }
+
   /// Returns the webhooks that may match, sorted by configuration name.
   func webhooks(
     isMutating: Bool, _ request: AdmissionAttributes

@@ -40,6 +40,7 @@ public struct AdmissionSettings: Hashable, Sendable {
   /// The plugins that were asked for, which matters for those that are off by default.
   package var enabledPlugins: Set<AdmissionPluginName> = []
   package internal(set) var eventRateLimits: [EventRateLimit] = []
+  package internal(set) var limitedResources: [LimitedResource] = []
   package var podSecurity = PodSecurityConfiguration()
   public var allowsPrivileged = true
   /// The release whose feature gates apply.

@@ -56,6 +56,14 @@ struct NodeTokenRules {
 
   /// Checks that a projected volume or CSI driver of the pod uses the audience, or that the authorizer allows it.
   private func check(audience: ByteString, of pod: Value) throws(APIError) {
+    var missing: [ByteString] = []
+    func object(_ type: ResourceType, _ name: ByteString) throws(APIError) -> Value {
+      if let object = try chain.storedObject(type, name) { return object }
+      let kind = type.singular + (type.group.isEmpty ? "" : ".\(type.group)")
+      if !name.isEmpty { missing.append("\(kind) \(GoText.quoted(name)) not found") }
+      return .null
+    }
+
     for volume in Pod(pod).spec.volumes {
       let isNamed = (volume.projected?.sources ?? []).contains {
         $0[\.serviceAccountToken] != nil && $0.text(\.serviceAccountToken?.audience) == audience
@@ -67,19 +75,24 @@ struct NodeTokenRules {
         claim = pod.metadata.text(\.name) + "-" + volume.text(\.name)
       }
       if !claim.isEmpty {
-        let stored = try chain.storedObject(.persistentVolumeClaims, claim)
-        let name = PersistentVolumeClaim(stored ?? .null).spec.text(\.volumeName)
-        let bound = try chain.storedObject(.builtIn("persistentvolumes"), name)
-        source = PersistentVolume(bound ?? .null).spec.as(Volume.self)
+        let name = PersistentVolumeClaim(try object(.persistentVolumeClaims, claim)).spec.text(
+          \.volumeName)
+        source = PersistentVolume(try object(.builtIn("persistentvolumes"), name)).spec.as(
+          Volume.self)
       }
-      let driver = try chain.storedObject(.builtIn("csidrivers"), Self.driver(source))
-      let requests = CSIDriver(driver ?? .null).spec.tokenRequests
+      let requests = CSIDriver(try object(.builtIn("csidrivers"), Self.driver(source))).spec
+        .tokenRequests
       if requests.contains(where: { $0.text(\.audience) == audience }) { return }
     }
     let right = AuthorizationAttributes(
       "request-serviceaccounts-token-audience", audience, name: chain.target.name,
       namespace: chain.target.namespace ?? "")
     if try chain.isAuthorized(right) { return }
+
+    guard missing.isEmpty else {
+      throw chain.forbidden(
+        "error validating audience \(GoText.quoted(audience)): \(missing.aggregated)")
+    }
     let user = chain.target.options.requester
     throw chain.forbidden(
       "audience \(GoText.quoted(audience)) not found in pod spec volume, \(user.name) is not "

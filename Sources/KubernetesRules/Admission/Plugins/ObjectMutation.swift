@@ -6,6 +6,7 @@ internal import KeelsonFieldManager
 internal import KeelsonPrimitives
 internal import KeelsonRequests
 internal import KeelsonSerialization
+internal import KeelsonKinds
 
 /// Runs one object through the mutating policies and webhooks in order.
 ///
@@ -56,16 +57,48 @@ public struct ObjectMutation {
         let call = try webhook.call(about: request, in: namespace)
       else { continue }
       for reply in try dispatcher.replies(to: [call]) {
-        guard let patch = try admission.verdict(of: reply)?.patch, !patch.isEmpty else {
-          continue
-        }
-        let patched = try admission.once(reply.call.uid) { () throws(APIError) in
-          try applying(patch, of: call, completed).map { (object: $0, shown: shown($0)) }
-        }
-        if let patched { accept(patched.object, shown: patched.shown) }
+        try apply(
+          reply, WebhookAnnotator(webhook, isReinvocation: isReinvocation, in: admission), completed
+        )
       }
       if webhook.allowsReinvocation { invoked.insert(webhook.identity) }
     }
+  }
+
+  private mutating func apply(
+    _ reply: WebhookReply, _ annotator: WebhookAnnotator?, _ completed: Completion
+  ) throws(APIError) {
+    var hasMutated = false
+    defer { annotator?.noteCall(hasMutated: hasMutated) }
+    guard let verdict = try admission.verdict(of: reply, annotator), !verdict.patch.isEmpty else {
+      return
+    }
+
+    let patched = try admission.once(reply.call.uid) { () throws(APIError) in
+      // Webhooks with old client libraries drop the parts of `managedFields` that they do not know.
+      let managers = request.object?.metadata[\.managedFields]
+      var isDamaged = false
+      let object = try applying(verdict.patch, of: reply.call) {
+        (mutated: Value) throws(APIError) in
+        let returned = mutated.metadata[\.managedFields]
+        isDamaged = !ManagedFields.isWellFormed(returned) && ManagedFields.isWellFormed(managers)
+        return try completed(
+          isDamaged ? mutated.changingMetadata { $0[\.managedFields] = managers } : mutated)
+      }
+      return object.map { (object: $0, shown: shown($0), isDamaged: isDamaged) }
+    }
+    annotator?.notePatch(of: verdict)
+    guard let patched else { return }
+    if patched.isDamaged {
+      admission.dispatcher?.warnings.append(Self.damageWarning(reply.call.webhook))
+    }
+    accept(patched.object, shown: patched.shown)
+    hasMutated = true
+  }
+
+  private static func damageWarning(_ webhook: Webhook) -> ByteString {
+    ".metadata.managedFields was in an invalid state after admission; this could be caused by an outdated "
+      + "mutating admission controller; please fix your requests: webhook \(GoText.quoted(webhook.name)) returned a malformed entry"
   }
 
   /// Returns the patched object, or nil if the patch changes nothing.

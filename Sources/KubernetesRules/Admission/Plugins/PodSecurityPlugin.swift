@@ -24,14 +24,30 @@ struct PodSecurityPlugin: AdmissionPlugin {
     if chain.target.type.isA(.namespaces) {
       return try validate(namespace: object, replacing: nil, chain)
     }
+    return try validate(pod: object, isCreate: true, chain)
+  }
+
+  /// Checks a Pod, or the template in a workload.
+  private func validate(pod object: Value, isCreate: Bool, _ chain: AdmissionChain) throws(APIError)
+    -> [ByteString]
+  {
+    func count(_ mode: PodSecurityStandard.Mode, _ standard: PodSecurityStandard, isAllowed: Bool) {
+      chain.podSecurityTally?.add(
+        .init(isAllowed: isAllowed, mode: mode, standard: standard), isCreate: isCreate, chain)
+    }
+
+    let isPod = chain.target.type.isA(.pods)
     let (labels, configuration) = (chain.namespaceLabels, chain.settings.podSecurity)
     let hasLabels =
       labels?.object?.members.contains { $0.name.hasPrefix(PodSecurityStandard.prefix) } == true
     // The audit event of a Pod names the enforced standard, even if that allows everything.
-    let isAuditedPod = chain.auditAnnotations != nil && chain.target.type.isA(.pods)
+    let isAuditedPod = chain.auditAnnotations != nil && isPod
     guard hasLabels || !configuration.defaults.isEmpty || isAuditedPod,
       let pod = PodTemplates.pod(in: object)?.pod ?? PodTemplate(object)[\.template]
-    else { return [] }
+    else {
+      if isPod { count(.enforce, PodSecurityStandard(), isAllowed: true) }
+      return []
+    }
 
     let subjects: [(kind: PodSecurityConfiguration.Exemption, name: ByteString)] = [
       (.namespace, chain.target.namespace ?? ""), (.user, chain.target.options.requester.name),
@@ -39,21 +55,30 @@ struct PodSecurityPlugin: AdmissionPlugin {
     ]
     if let exempt = subjects.first(where: { configuration.exempts($0.kind, $0.name) }) {
       chain.auditAnnotations?.add(PodSecurityStandard.prefix + "exempt", exempt.kind.rawValue)
+      chain.podSecurityTally?.add(nil, isCreate: isCreate, chain)
       return []
     }
 
-    if let annotations = chain.auditAnnotations,
-      let text = standard(.audit, labels, chain).violation(by: pod)
-    {
-      annotations.add(PodSecurityStandard.prefix + "audit-violations", "would violate \(text)")
+    let audited = standard(.audit, labels, chain)
+    if let text = audited.violation(by: pod) {
+      count(.audit, audited, isAllowed: false)
+      chain.auditAnnotations?.add(
+        PodSecurityStandard.prefix + "audit-violations", "would violate \(text)")
     }
-    let (enforced, warned) = (standard(.enforce, labels, chain), standard(.warn, labels, chain))
-    if chain.target.type.isA(.pods) {
+
+    let enforced = standard(.enforce, labels, chain)
+    let warned = standard(.warn, labels, chain)
+    if isPod {
       chain.auditAnnotations?.add(PodSecurityStandard.prefix + "enforce-policy", "\(enforced)")
-      if let text = enforced.violation(by: pod) { throw chain.forbidden("violates \(text)") }
+      let violation = enforced.violation(by: pod)
+      count(.enforce, enforced, isAllowed: violation == nil)
+      if let violation { throw chain.forbidden("violates \(violation)") }
       if warned == enforced { return [] }
     }
-    return warned.violation(by: pod).map { ["would violate \($0)"] } ?? []
+
+    guard let violation = warned.violation(by: pod) else { return [] }
+    count(.warn, warned, isAllowed: false)
+    return ["would violate \(violation)"]
   }
 
   func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: ByteString) -> [Bytes] {
@@ -71,7 +96,7 @@ struct PodSecurityPlugin: AdmissionPlugin {
       Pod(pod).spec.containersByList.map { $0.map { $0[\.image] } }
     }
     return chain.target.type.isA(.pods) && images(object) == images(old)
-      ? [] : try validate(object, chain)
+      ? [] : try validate(pod: object, isCreate: false, chain)
   }
 
   private func standard(_ mode: PodSecurityStandard.Mode, _ labels: Value?, _ chain: AdmissionChain)

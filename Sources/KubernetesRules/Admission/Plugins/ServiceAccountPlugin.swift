@@ -50,9 +50,11 @@ struct ServiceAccountPlugin: AdmissionPlugin {
   }
 
   static func missingAccount(_ name: ByteString, _ chain: AdmissionChain) -> APIError {
-    chain.forbidden(
+    var error = chain.forbidden(
       "error looking up service account \(chain.target.namespace ?? "")/\(name): serviceaccount \"\(name)\" not found"
     )
+    error.isPremature = name == "default"
+    return error
   }
 
   /// Checks that a mirror pod references no service account or Secret.

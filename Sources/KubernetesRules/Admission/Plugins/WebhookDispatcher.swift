@@ -51,17 +51,24 @@ extension AdmissionChain {
     }
     var rejection: APIError?
     for reply in try dispatcher.replies(to: calls) {
-      do throws(APIError) { _ = try verdict(of: reply) } catch { rejection = rejection ?? error }
+      do throws(APIError) {
+        _ = try verdict(of: reply, WebhookAnnotator(reply.call.webhook, in: self))
+      } catch { rejection = rejection ?? error }
     }
     if let rejection { throw rejection }
   }
 
   /// Applies a reply: throws on denial or failure, and returns nil for a failure that the webhook's policy ignores.
-  func verdict(of reply: WebhookReply) throws(APIError) -> WebhookVerdict? {
+  func verdict(of reply: WebhookReply, _ annotator: WebhookAnnotator?) throws(APIError)
+    -> WebhookVerdict?
+  {
     let webhook = reply.call.webhook
     let verdict: WebhookVerdict
     do throws(WebhookFailure) { verdict = try reply.verdict.get() } catch {
-      if webhook.ignoresFailures { return nil }
+      if webhook.ignoresFailures {
+        annotator?.noteIgnoredFailure()
+        return nil
+      }
       throw .internalError(
         "failed calling webhook \(GoText.quoted(webhook.name)): \(error.message)")
     }

@@ -21,10 +21,12 @@ struct AdmissionExpression: Sendable {
   /// The compiled expression; nil if it cannot be evaluated.
   let code: Expression?
   let problem: ByteString?
+  private let names: Names
 
   /// Compiles an expression. `results` lists the allowed result types, and allows any type if empty.
   init(_ source: ByteString, _ names: Names, results: [ExpressionType]) {
     self.source = source
+    self.names = names
     let variables = WorkBudget.spend(steps: 30 * names.variables.count) ? Self.variables(names) : []
     do throws(ExpressionIssues) {
       let code = try Expression(
@@ -48,10 +50,17 @@ struct AdmissionExpression: Sendable {
       : "must evaluate to one of [\(wanted.joined(separator: " "))] but got \(type.description)"
   }
 
+  /// Returns the errors of a new expression. A stored one is evaluated if it has `code`.
   func errors(at field: ByteString) -> [FieldError] {
     // The kind's own rules report a missing expression.
-    guard let problem, !source.allSatisfy(\.isWhitespace) else { return [] }
-    return [.invalid(field, .string(source), problem)]
+    guard !source.allSatisfy(\.isWhitespace), WorkBudget.spend(steps: 30 * names.variables.count)
+    else { return [] }
+
+    let problem =
+      problem
+      ?? Expression.restriction(
+        of: source, variables: Self.variables(names), allowsPatchTypes: names.allowsPatchTypes)
+    return problem.map { [.invalid(field, .string(source), $0)] } ?? []
   }
 
   /// Returns the variable declarations, in the order of `AdmissionScope`'s inputs.
@@ -81,7 +90,7 @@ struct AdmissionExpression: Sendable {
       fields: fields.map { ObjectType.Field(name: $0.key, type: $0.value) })
   }
 
-  static let request: ObjectType = {
+  private static let request: ObjectType = {
     let kind = ExpressionType.object(
       object("GroupVersionKind", ["group": .string, "version": .string, "kind": .string]))
     let resource = ExpressionType.object(
@@ -102,7 +111,7 @@ struct AdmissionExpression: Sendable {
       ])
   }()
 
-  static let namespace: ObjectType = {
+  private static let namespace: ObjectType = {
     let condition = object(
       "NamespaceCondition",
       [

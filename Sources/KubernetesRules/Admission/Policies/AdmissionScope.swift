@@ -16,16 +16,16 @@ final class AdmissionScope: @unchecked Sendable {
   ) {
     self.variables = variables
     WorkBudget.charge(steps: 1_000 + 50 * variables.count)
-    func value(_ value: Value?, _ type: ExpressionType = .dyn) -> ExpressionValue {
+    func value(_ value: Value?) -> ExpressionValue {
       // Only strings can fail to convert, and these values are not strings.
-      value.flatMap { try? ExpressionValue(ExpressionNode($0), as: type) } ?? .null
+      value.flatMap { try? ExpressionValue(ExpressionNode($0)) } ?? .null
     }
     inputs =
       [
         value(request.object.map { request.converted($0, to: matched) }),
         value(request.old.map { request.converted($0, to: matched) }),
-        value(request.request(as: matched), .object(AdmissionExpression.request)),
-        value(request.isNamespace ? nil : namespace, .object(AdmissionExpression.namespace)),
+        value(request.request(as: matched)),
+        value(request.isNamespace ? nil : namespace),
         .map(MapValue(ScopeVariables(self), names: variables.keys.sorted())), value(parameters),
       ] + request.accessChecks.map { .extended(.access($0)) }
   }

@@ -13,14 +13,16 @@ struct PolicyBase: Sendable {
   let variables: [ByteString: AdmissionExpression]
   /// The declarations available to the policy's other expressions.
   let names: AdmissionExpression.Names
-  /// The validation errors in variables and match conditions.
-  let errors: [FieldError]
+  /// The variables as they are written, with those that lack a name or an expression.
+  private let declarations: [(name: ByteString, expression: AdmissionExpression)]
+  private let declaredCount: Int
 
   /// The maximum number of variables in a policy. Excess variables are not compiled, and the policy is rejected.
   private static let variablesMax = 1_000
 
+  private typealias Policy = ValidatingAdmissionPolicy
+
   init(_ policy: Value) {
-    typealias Policy = ValidatingAdmissionPolicy
     let spec = Policy(policy).spec
     name = policy.metadata.text(\.name)
     matcher = RequestMatcher(spec.matchConstraints)
@@ -31,35 +33,49 @@ struct PolicyBase: Sendable {
     var names = AdmissionExpression.Names()
     names.hasParameters = parameterKind != nil
     conditions = MatchConditions(spec.matchConditions, names)
-    var errors = conditions.errors(at: "\(\Policy.spec.matchConditions)")
+
     var variables: [ByteString: AdmissionExpression] = [:]
-    let written = spec.variables
-    if written.count > Self.variablesMax {
+    var declarations: [(name: ByteString, expression: AdmissionExpression)] = []
+    for variable in spec.variables.prefix(Self.variablesMax) {
+      let name = variable.text(\.name)
+      let expression = AdmissionExpression(variable.text(\.expression), names, results: [])
+      declarations.append((name, expression))
+      if name.allSatisfy(\.isWhitespace) || expression.source.allSatisfy(\.isWhitespace) {
+        continue
+      }
+
+      variables[name] = expression
+      names.variables.append(
+        ObjectType.Field(name: name, type: expression.code?.type.asVariable ?? .dyn))
+    }
+
+    self.variables = variables
+    self.declarations = declarations
+    self.names = names
+    declaredCount = spec.variables.count
+  }
+
+  /// The validation errors in variables and match conditions.
+  var errors: [FieldError] {
+    var errors = conditions.errors(at: "\(\Policy.spec.matchConditions)")
+    if declaredCount > Self.variablesMax {
       errors.append(
         FieldError(
           .tooMany, "\(\Policy.spec.variables)",
-          "Too many: \(written.count): must have at most \(Self.variablesMax) items"))
+          "Too many: \(declaredCount): must have at most \(Self.variablesMax) items"))
     }
-    for (index, variable) in written.prefix(Self.variablesMax).enumerated() {
-      let name = variable.text(\.name)
+
+    for (index, (name, expression)) in declarations.enumerated() {
       let field = "\(\Policy.spec.variables)[\(index)]"
-      let expression = AdmissionExpression(variable.text(\.expression), names, results: [])
       errors += expression.errors(at: "\(field).\(\Variable.expression)")
-      // The kind's own rules report a missing name or expression.
-      if name.allSatisfy(\.isWhitespace) { continue }
-      if !Self.isName(name) {
+      // The kind's own rules report a missing name.
+      if !name.allSatisfy(\.isWhitespace), !Self.isName(name) {
         errors.append(
           .invalid(
             "\(field).\(\Variable.name)", .string(name), "name is not a valid CEL identifier"))
       }
-      if expression.source.allSatisfy(\.isWhitespace) { continue }
-      variables[name] = expression
-      names.variables.append(
-        ObjectType.Field(name: name, type: expression.code?.type ?? .dyn))
     }
-    self.variables = variables
-    self.names = names
-    self.errors = errors
+    return errors
   }
 
   /// Whether a name is a valid CEL identifier.

@@ -149,7 +149,7 @@ public struct CountedObject: Equatable, Sendable {
 }
 
 /// One scope of a quota. An object must match all of a quota's scopes.
-struct QuotaSelector: Sendable {
+struct QuotaSelector: Hashable, Sendable {
   var scope: ByteString
   /// The scope selector's operator, which applies only to scopes with classes.
   var comparison = "Exists"

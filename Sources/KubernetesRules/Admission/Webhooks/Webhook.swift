@@ -10,6 +10,7 @@ internal import KeelsonRequests
 /// Source: https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers.
 struct Webhook: Sendable {
   let name: ByteString
+  let configurationName: ByteString
   /// A unique key: the configuration's kind and name, and the webhook's name.
   let identity: ByteString
   let isMutating: Bool
@@ -25,8 +26,8 @@ struct Webhook: Sendable {
 
   init(_ webhook: MutatingWebhook, in configuration: MutatingWebhookConfiguration) {
     name = webhook.text(\.name)
-    identity =
-      "\(configuration.text(\.kind))/\(configuration.metadata.text(\.name))/\(name)"
+    configurationName = configuration.metadata.text(\.name)
+    identity = "\(configuration.text(\.kind))/\(configurationName)/\(name)"
     isMutating = configuration.kind == "MutatingWebhookConfiguration"
     address = WebhookAddress(webhook[\.clientConfig] ?? .emptyObject)
     timeoutSeconds = webhook[\.timeoutSeconds]?.integerValue ?? 10

@@ -14,6 +14,8 @@ public struct WebhookCall: WebhookRequest {
 
   public var address: WebhookAddress { webhook.address }
 
+  package var isMutating: Bool { webhook.isMutating }
+
   public var timeoutSeconds: Int64 { webhook.timeoutSeconds }
 
   public var webhookIdentity: ByteString { webhook.identity }
@@ -44,7 +46,10 @@ public struct WebhookCall: WebhookRequest {
     var text = Bytes(
       #"{"kind":"AdmissionReview","apiVersion":"admission.k8s.io/\#(version)","request":{"uid":"\#(uid)""#
         .utf8)
-    let facts = request.request(as: matched)
+    var facts = request.request(as: matched)
+    // Webhooks recognize the deletion of a collection by the missing name. Rules and expressions still see the name, so
+    // that this is no way around them.
+    if request.target.options.isPartOfCollection { facts = facts.with("name", nil) }
     for (field, order) in Self.fields {
       guard let value = facts[field], value != "" else { continue }
       text += Bytes(",\"\(field)\":".utf8)

@@ -10,6 +10,8 @@ struct WebhookVerdict: Sendable {
   /// The error for the client if the webhook denies the request.
   private(set) var rejection: APIError?
   private(set) var patch = JSONPatch()
+  /// The patch as the webhook sent it, in base64.
+  private(set) var encodedPatch = ""
   private(set) var warnings: [ByteString] = []
   /// Audit annotations, not yet prefixed with the webhook's name.
   private(set) var annotations: [(name: ByteString, text: ByteString)] = []
@@ -48,6 +50,7 @@ struct WebhookVerdict: Sendable {
       rejection = Self.rejection(Status(response["status"] ?? .null), by: call.webhook.name)
     } else if call.webhook.isMutating, !patch.isEmpty {
       self.patch = try Self.steps(patch)
+      encodedPatch = patch
     }
   }
 

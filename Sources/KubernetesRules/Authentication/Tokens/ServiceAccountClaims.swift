@@ -183,6 +183,11 @@ extension ServiceAccountClaims {
         if secret?.holds(token) == false {
           return "service account token does not match its secret"
         }
+        if secret?.isInvalidated == true {
+          return
+            "the token in secret \(namespace)/\(boundRef.reference.name) has been marked invalid because it was not "
+            + "used for long; to use it again, remove the label \(StoredToken.invalidSinceLabel)"
+        }
         continue
       }
       let title = isAccount ? "service account" : boundRef.type.singular

@@ -8,6 +8,11 @@ public import KeelsonSerialization
 public struct StoredToken {
   public static let type = ResourceType.builtIn("secrets")
   public static let uidAnnotation = "kubernetes.io/service-account.uid"
+  /// The day on which the token was last used. kube-controller-manager invalidates, and later deletes, generated tokens
+  /// that seem unused.
+  package static let lastUsedLabel: ByteString = "kubernetes.io/legacy-token-last-used"
+  /// The day on which kube-controller-manager invalidated the token.
+  static let invalidSinceLabel: ByteString = "kubernetes.io/legacy-token-invalid-since"
   private static let nameAnnotation = "kubernetes.io/service-account.name"
   private static let accounts = ResourceType.builtIn("serviceaccounts")
 
@@ -17,6 +22,9 @@ public struct StoredToken {
   /// The ServiceAccount's UID; empty until the token controller has set it.
   public let accountUID: ByteString
   public let isDeleted: Bool
+  let isInvalidated: Bool
+  private let uid: ByteString
+  private let lastUsed: ByteString
   /// The Secret's base64-encoded data.
   public let data: Value
 
@@ -43,13 +51,32 @@ public struct StoredToken {
     account = secret.metadata.annotations.raw.string(Self.nameAnnotation)
     accountUID = secret.metadata.annotations.raw.string(Self.uidAnnotation)
     isDeleted = secret.metadata[\.deletionTimestamp] != nil
+    isInvalidated = !secret.metadata.labels.raw.string(Self.invalidSinceLabel).isEmpty
+    uid = secret.metadata.text(\.uid)
+    lastUsed = secret.metadata.labels.raw.string(Self.lastUsedLabel)
     data = Secret(secret)[\.data] ?? .emptyObject
     if account.isEmpty { return nil }
   }
 
   public var accountKey: Bytes { Self.accounts.key(namespace: namespace, name: account) }
 
-  func holds(_ token: ByteString) -> Bool {
+  /// Returns the merge patch that records a use at this time, or nil if the Secret says so already. A later day stays,
+  /// because members' clocks differ.
+  package func patch(recordingUseAt seconds: Int64) -> Value? {
+    let days = [seconds, seconds + 86_400].map { ByteString(Timestamp.text($0).prefix(10)) }
+    if days.contains(lastUsed) { return nil }
+    return Secret {
+      $0.metadata.uid = uid
+      $0.metadata.labels = [Self.lastUsedLabel: days[0]]
+    }.raw
+  }
+
+  /// Whether Kubernetes generated the token, which it did for each service account before 1.24.
+  package func isGenerated(for account: StoredRecord) -> Bool {
+    ServiceAccount(StoredValue(account.value).object ?? .null).secrets.contains { $0.name == name }
+  }
+
+  package func holds(_ token: ByteString) -> Bool {
     Base64.decoded(data.string("token")).map { $0 == Bytes(token.utf8) } ?? false
   }
 }

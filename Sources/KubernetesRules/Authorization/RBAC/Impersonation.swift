@@ -71,11 +71,18 @@ public struct Impersonation: Sendable {
     var verb: ByteString { self == .any ? "impersonate" : "impersonate:\(rawValue)" }
   }
 
-  /// Returns the impersonated user. Throws if the authenticated user (`sender`) may not impersonate it for `request`.
-  public func requester(
+  /// An impersonation that is allowed for one request.
+  public struct Grant: Sendable {
+    public let user: UserInfo
+    /// The verb that allowed it; nil for the unconstrained verb `impersonate`.
+    public let constraint: ByteString?
+  }
+
+  /// Throws if the authenticated user (`sender`) may not impersonate this user for `request`.
+  public func grant(
     for request: AuthorizationAttributes, from sender: UserInfo,
     _ authorizer: some Authorizer
-  ) throws(APIError) -> UserInfo {
+  ) throws(APIError) -> Grant {
     var firstError: APIError?
     for mode in Mode.allCases where applies(mode, to: sender) {
       do throws(APIError) {
@@ -84,7 +91,9 @@ public struct Impersonation: Sendable {
           same.verb = "impersonate-on:\(mode.rawValue):\(request.verb)"
           try authorizer.check(same, for: sender)
         }
-        return try requester(mode, from: sender, authorizer)
+        return Grant(
+          user: try requester(mode, from: sender, authorizer),
+          constraint: mode == .any ? nil : mode.verb)
       } catch {
         // A mode whose authorization has failed might have allowed the request.
         if firstError == nil || firstError?.code == 403 && error.code != 403 {

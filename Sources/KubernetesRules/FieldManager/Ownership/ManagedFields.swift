@@ -69,6 +69,10 @@ public struct ManagedFields {
 
   init() {}
 
+  public static func isWellFormed(_ value: Value?) -> Bool {
+    (value?.elements ?? []).allSatisfy { Manager($0) != nil }
+  }
+
   /// Decodes `managedFields`; nil if an entry is malformed.
   init?(_ value: Value?) {
     var indexByKey: [Manager: Int] = [:]

@@ -18,7 +18,9 @@ public enum ResetFields {
 
   static func of(_ schema: SchemaType?, _ subresource: ByteString) -> FieldSet {
     if let known = known(schema, subresource) { return known.fields }
-    let paths = paths(schema, subresource)
+    var paths = paths(schema, subresource)
+    // A custom resource's `status` changes no metadata. `kept` leaves that to the update, which needs its preconditions.
+    if subresource == "status", schema?.isCustom == true { paths.append(["metadata"]) }
     return paths == usual.paths ? usual.fields : FieldSet(paths: paths)
   }
 

@@ -7,7 +7,10 @@ public final class AuditAnnotations: @unchecked Sendable {
   /// The failed validations of policy bindings with the `Audit` action.
   package private(set) var failures: [Value] = []
 
-  public init() {}
+  /// Whether the event has the request's body, so that it may also show what webhooks have changed in it.
+  package let includesPatches: Bool
+
+  public init(includesPatches: Bool = false) { self.includesPatches = includesPatches }
 
   /// Adds an annotation. Distinct values for the same name are joined with commas.
   public func add(_ name: ByteString, _ text: ByteString) {

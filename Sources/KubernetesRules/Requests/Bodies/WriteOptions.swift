@@ -38,6 +38,8 @@ public struct WriteOptions: Sendable {
   public var gracePeriodSeconds: Int64?
   /// Whether a deletion removes an object that cannot be decoded, which bypasses its finalizers and admission.
   public private(set) var ignoresReadError = false
+  /// Whether the write deletes one object of a collection.
+  package var isPartOfCollection = false
   public var requester = UserInfo()
   /// The authenticated user if they impersonate `requester`, and otherwise empty.
   package var impersonator = ""

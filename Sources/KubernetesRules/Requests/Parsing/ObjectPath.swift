@@ -74,6 +74,11 @@ public struct ObjectPath: Hashable, Sendable {
   public func verb(method: ByteString, isWatch: Bool = false) throws(APIError) -> Verb {
     func isServed(_ verb: Verb?) -> Bool { verb.map(resource.serves) ?? false }
     if let verb = meaning(of: method, isWatch), isServed(verb) { return verb }
+    // Custom resources have no route at all for writes across namespaces.
+    if resource.type?.isCustom == true, resource.isNamespaced, namespace == nil {
+      throw .unknownResource
+    }
+
     let isAnyServed = ["GET", "POST", "PUT", "PATCH", "DELETE"].contains {
       isServed(meaning(of: $0, isWatch))
     }

@@ -64,6 +64,14 @@ public struct QueryParameters: Hashable, Sendable {
     )
   }
 
+  /// How long the client waits for the response; nil if it sets no limit.
+  package var timeout: Duration? {
+    guard let nanoseconds = self["timeout"].flatMap(GoDuration.nanoseconds), nanoseconds > 0 else {
+      return nil
+    }
+    return .nanoseconds(nanoseconds)
+  }
+
   /// Parses an integer parameter; nil if it is absent.
   package func number(_ name: ByteString) throws(APIError) -> Int64? {
     guard let text = self[name] else { return nil }

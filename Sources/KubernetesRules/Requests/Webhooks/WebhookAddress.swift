@@ -16,8 +16,8 @@ public struct WebhookAddress: Hashable, Sendable {
   public let caBundle: Bytes
   /// The webhook's Service; nil if it is configured with a URL.
   private let service: Service?
-  private let host: ByteString
-  private let port: Int
+  package let host: ByteString
+  package let port: Int
   private let path: ByteString
 
   private static let services = ResourceType.builtIn("services")

@@ -8,6 +8,9 @@ public struct UserInfo: Sendable {
   /// Additional attributes from the authenticator, sorted by name.
   public var extra: [(name: ByteString, values: [ByteString])] = []
 
+  /// Whether the credential is a token that Kubernetes generated before 1.24, which its user should replace.
+  public var hasGeneratedToken = false
+
   public init() {}
 
   /// The group whose members bypass authorization.

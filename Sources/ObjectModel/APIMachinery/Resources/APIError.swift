@@ -12,6 +12,8 @@ public struct APIError: Error, Hashable, Sendable {
   public var details: Details?
   /// The `Warning` headers of the response.
   public var warnings: [ByteString] = []
+  /// Whether a controller is about to create what the request lacks, so that a server should wait for it.
+  public var isPremature = false
 
   /// The object that a failure concerns. Empty fields are omitted from the response.
   public struct Details: Hashable, Sendable {

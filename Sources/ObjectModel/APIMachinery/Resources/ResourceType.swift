@@ -192,7 +192,11 @@ public struct ResourceType: Hashable, Sendable {
 
   /// Returns the `specDigest` of a CRD's type, at a small part of the cost of creating the type.
   public static func specDigest(of crd: Value) -> Bytes {
-    sha256(Bytes(crd.string("metadata", "uid").utf8) + (crd["spec"]?.json ?? []))
+    // What a webhook returned is forgotten with every change, also with one back to an earlier spec.
+    let hasWebhook = crd.string("spec", "conversion", "strategy") == "Webhook"
+    let generation = hasWebhook ? crd[path: "metadata", "generation"]?.json : nil
+    return sha256(
+      Bytes(crd.string("metadata", "uid").utf8) + (crd["spec"]?.json ?? []) + (generation ?? []))
   }
 
   /// Creates the type that a CRD declares; nil if the CRD lacks a group, kind, plural or served version.

@@ -87,7 +87,12 @@ public final class StructuralSchema: Sendable {
     self.isResource = isResource || isEmbedded
     self.unknownFields = unknownFields
     let properties = (schema["properties"]?.object?.members ?? []).map {
-      Property(name: $0.name, key: $0.key, schema: StructuralSchema($0.value))
+      // The fields of metadata need no declaration, also in its default.
+      let schema =
+        isEmbedded && $0.name == "metadata"
+        ? StructuralSchema($0.value, isResource: false, unknownFields: .preservedBelow)
+        : StructuralSchema($0.value)
+      return Property(name: $0.name, key: $0.key, schema: schema)
     }
     self.properties = properties
     let additional =

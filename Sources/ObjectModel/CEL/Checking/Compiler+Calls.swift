@@ -44,7 +44,7 @@ extension Compiler {
       let plain = name.hasPrefix(".") ? ByteString(name.dropFirst()) : name
       return failure("undeclared reference to '\(plain)' (in container '')", at: offset)
     }
-    let type = overload(candidates, name, arguments, at: offset)
+    let (fitting, type) = overloads(candidates, name, arguments, at: offset)
     checkLiteral(name, arguments, at: offset)
     if name == ".or" || name == ".orValue", codes.count == 2 {
       return Part(type, OptionalFunctions.alternative(codes[0], codes[1], isValue: name != ".or"))
@@ -52,10 +52,12 @@ extension Compiler {
     if let pattern = constantPattern(name, arguments, at: offset) {
       return Part(type, PatternFunctions.code(name, pattern, codes))
     }
+    // A call that fits one overload is bound to it. `size` has one implementation for all types.
+    let callable = fitting.count == 1 && !name.hasSuffix("size") ? fitting : candidates
     return Part(type) { frame in
       let values = try codes.map { try $0(&frame) }
       try frame.charge(1)
-      for function in candidates where function.accepts(values) {
+      for function in callable where function.accepts(values) {
         return try function.body(values, &frame)
       }
       throw EvaluationError.noOverload
@@ -101,8 +103,9 @@ extension Compiler {
     var constants: [ExpressionValue] = []
     for syntax in syntaxes {
       let part = part(syntax.value)
+      let offset = syntax.value.offset
       element = join(
-        element, syntax.isOptional ? content(part.type) : part.type, at: syntax.value.offset)
+        element, syntax.isOptional ? content(part.type, at: offset) : part.type, at: offset)
       parts.append((part.code, syntax.isOptional))
       if !syntax.isOptional, let constant = part.constant { constants.append(constant) }
     }
@@ -128,10 +131,10 @@ extension Compiler {
     var parts: [EntryCode] = []
     for entry in entries {
       let (keyPart, valuePart) = (part(entry.key), part(entry.value))
-      let keyType = solver.shape(keyPart.type)
-      key = join(key, Self.isKey(keyType) ? keyType : .dyn, at: entry.key.offset)
+      let offset = entry.value.offset
+      key = join(key, keyPart.type, at: entry.key.offset)
       value = join(
-        value, entry.isOptional ? content(valuePart.type) : valuePart.type, at: entry.value.offset)
+        value, entry.isOptional ? content(valuePart.type, at: offset) : valuePart.type, at: offset)
       parts.append((keyPart.code, valuePart.code, entry.isOptional))
     }
     let (keys, values) = (key ?? solver.open(), value ?? solver.open())
@@ -154,12 +157,15 @@ extension Compiler {
     }
   }
 
-  private static func isKey(_ type: ExpressionType) -> Bool {
-    [.bool, .int, .uint, .string].contains(type)
-  }
-
-  private func content(_ type: ExpressionType) -> ExpressionType {
-    if case .optional(let inner) = solver.shape(type) { inner } else { .dyn }
+  /// Returns the type in an optional element of a literal, such as `[?a]`.
+  private mutating func content(_ type: ExpressionType, at offset: Int) -> ExpressionType {
+    switch solver.shape(type) {
+    case .optional(let inner): return inner
+    case .dyn: break
+    default:
+      report("expected type 'optional_type(\(text(type)))' but found '\(text(type))'", at: offset)
+    }
+    return .dyn
   }
 
   /// Returns the element type of a literal after adding an element. Mixed types give `dyn`, and are an error in

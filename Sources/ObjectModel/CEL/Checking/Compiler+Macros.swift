@@ -42,7 +42,7 @@ extension Compiler {
     switch solver.shape(range) {
     case .list(let element): return names == 1 ? [element] : [.int, element]
     case .map(let key, let value): return names == 1 ? [key] : [key, value]
-    case .dyn, .parameter: break
+    case .dyn, .parameter: _ = solver.assign(.dyn, to: range)
     default:
       report(
         "expression of type '\(text(range))' cannot be range of a comprehension "

@@ -91,13 +91,11 @@ extension Compiler {
     _ type: ExpressionType, _ field: ByteString, at offset: Int
   ) -> ExpressionType {
     switch solver.shape(type) {
-    case .dyn, .parameter: return .dyn
+    case .dyn, .parameter: _ = solver.assign(.dyn, to: type)
     case .object(let object):
       if let known = object.fields[field] { return known.type.seen }
       report("undefined field '\(field)'", at: offset)
-    case .map(let key, let value):
-      if solver.assign(.string, to: key) { return value }
-      report("type '\(text(type))' has no texts for keys", at: offset)
+    case .map(_, let value): return value
     case .optional(let inner): return .optional(fieldType(inner, field, at: offset))
     default: report("type '\(text(type))' does not support field selection", at: offset)
     }
@@ -120,7 +118,7 @@ extension Compiler {
       fits = solver.assign(index.type, to: .int)
       result = element
     case .map(let key, let value):
-      fits = solver.assign(index.type, to: key) || Self.areNumbers(solver, index.type, key)
+      fits = solver.assign(index.type, to: key)
       result = value
     case .dyn, .parameter: break
     default: fits = false
@@ -137,12 +135,5 @@ extension Compiler {
           ? .optional(Selection.optionalElement(key, of: value))
           : Selection.element(key, of: value))
     }
-  }
-
-  /// Whether all types are `int`, `uint` or `double`, which are interchangeable as keys in map lookups.
-  private static func areNumbers(
-    _ solver: TypeSolver, _ types: ExpressionType...
-  ) -> Bool {
-    types.allSatisfy { [.int, .uint, .double].contains(solver.shape($0)) }
   }
 }

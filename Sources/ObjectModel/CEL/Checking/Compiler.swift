@@ -84,11 +84,15 @@ struct Compiler {
       return call(name, on: target, arguments, at: syntax.offset)
     case .unary(let name, let operand):
       let operand = part(operand)
-      let type = overload(Function.operators[name] ?? [], name, [operand], at: syntax.offset)
+      let type = overloads(Function.operators[name] ?? [], name, [operand], at: syntax.offset).type
       return Part(type, Operators.unary(name, operand.code))
     case .binary(let name, let left, let right):
       let parts = [part(left), part(right)]
-      let type = overload(Function.operators[name] ?? [], name, parts, at: syntax.offset)
+      let type = overloads(Function.operators[name] ?? [], name, parts, at: syntax.offset).type
+      // cel-go does not evaluate what it looks for in an empty list, so its errors are lost.
+      if name == "@in", case .list(let list)? = parts[1].constant, list.isEmpty {
+        return Part(type, constant: .bool(false))
+      }
       return Part(type, Operators.binary(name, parts[0].code, parts[1].code))
     case .and(let terms): return logical("_&&_", terms, Operators.and, at: syntax.offset)
     case .or(let terms): return logical("_||_", terms, Operators.or, at: syntax.offset)
@@ -154,23 +158,21 @@ struct Compiler {
         + "'\(receiver)(\(arguments))'", at: offset)
   }
 
-  /// Resolves the overloads of a call, and returns its result type.
-  mutating func overload(
+  /// Returns the overloads of a call that fit its arguments, and its result type. As in cel-go, the first of them
+  /// binds the types that are still open, as that of the elements of `[]`.
+  mutating func overloads(
     _ candidates: [Function], _ name: ByteString, _ arguments: [Part], at offset: Int
-  ) -> ExpressionType {
-    var fitting: [(function: Function, result: ExpressionType)] = []
+  ) -> (fitting: [Function], type: ExpressionType) {
+    var fitting: [Function] = []
+    var type: ExpressionType?
     for function in candidates where function.parameters.count == arguments.count {
-      let mark = solver.mark
-      if let result = fit(function, arguments) { fitting.append((function, result)) }
-      solver.undo(to: mark)
+      guard let result = fit(function, arguments) else { continue }
+      fitting.append(function)
+      type = type == nil || type == result ? result : .dyn
     }
-    guard let first = fitting.first else {
-      mismatch(name, arguments, at: offset)
-      return .dyn
-    }
-    // Only an unambiguous match may bind type parameters.
-    if fitting.count == 1 { return fit(first.function, arguments) ?? .dyn }
-    return fitting.allSatisfy { $0.result == first.result } ? first.result : .dyn
+
+    if fitting.isEmpty { mismatch(name, arguments, at: offset) }
+    return (fitting, type ?? .dyn)
   }
 
   /// Returns a function's result type for these arguments, or nil if they do not match.

@@ -71,10 +71,7 @@ struct TypeSolver {
     return true
   }
 
-  /// The current position in the undo log.
-  var mark: Int { trail.count }
-
-  mutating func undo(to mark: Int) {
+  private mutating func undo(to mark: Int) {
     while trail.count > mark {
       let change = trail.removeLast()
       known[change.parameter] = change.before

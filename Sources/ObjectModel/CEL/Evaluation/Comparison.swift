@@ -6,6 +6,18 @@ internal import KeelsonPrimitives
 /// Source: https://github.com/google/cel-spec/blob/master/doc/langdef.md, "Equality" and "Ordering". Numbers compare by
 /// value across their types. Comparing other values of different types for equality yields false, not an error.
 enum Comparison {
+  /// Evaluates `==`. The types that Kubernetes implements itself fail if the right operand has another type.
+  static func equals(
+    _ left: ExpressionValue, _ right: ExpressionValue, _ frame: inout Frame
+  ) throws -> Bool {
+    if try areEqual(left, right, &frame) { return true }
+    if case .null = right { return false }
+
+    let isStrict = if case .extended = left { true } else { left.hasSchema }
+    if isStrict, left.typeName != right.typeName { throw EvaluationError.noOverload }
+    return false
+  }
+
   static func areEqual(
     _ left: ExpressionValue, _ right: ExpressionValue, _ frame: inout Frame
   ) throws -> Bool {
@@ -19,7 +31,7 @@ enum Comparison {
     case (.bytes(let left), .bytes(let right)):
       try frame.traverse(min(left.count, right.count))
       return left == right
-    case (.timestamp(let left), .timestamp(let right)): return left == right
+    case (.timestamp(let left, _), .timestamp(let right, _)): return left == right
     case (.duration(let left), .duration(let right)): return left == right
     case (.type(let left), .type(let right)): return left == right
     case (.list(let left), .list(let right)): return try areEqual(left, right, &frame)
@@ -63,16 +75,17 @@ enum Comparison {
       try frame.traverse(1)
       let entry = try left.entry(at: index)
       if case .string(let key) = entry.key { try frame.work(Frame.lookupCost(key)) }
-      guard let other = try right.value(for: entry.key), try areEqual(entry.value, other, &frame)
+      guard let other = try right.counterpart(ofEntry: index, withKey: entry.key, in: left),
+        try areEqual(entry.value, other, &frame)
       else { return false }
     }
     return true
   }
 
-  /// Compares two values. Returns a negative number, zero or a positive number, or nil if an operand is NaN.
+  /// Compares two values. Returns a negative number, zero or a positive number.
   static func order(
     _ left: ExpressionValue, _ right: ExpressionValue, _ frame: inout Frame
-  ) throws -> Int? {
+  ) throws -> Int {
     switch (left, right) {
     case (.bool(let left), .bool(let right)): return (left ? 1 : 0) - (right ? 1 : 0)
     case (.string(let left), .string(let right)):
@@ -81,12 +94,25 @@ enum Comparison {
     case (.bytes(let left), .bytes(let right)):
       try frame.traverse(min(left.count, right.count))
       return left == right ? 0 : left.lexicographicallyPrecedes(right) ? -1 : 1
-    case (.timestamp(let left), .timestamp(let right)):
+    case (.timestamp(let left, _), .timestamp(let right, _)):
       return order(left.seconds, right.seconds, then: order(left.nanoseconds, right.nanoseconds))
     case (.duration(let left), .duration(let right)): return order(left, right)
     default:
       guard let order = number(left, right) else { throw EvaluationError.noOverload }
+      guard let order else { throw EvaluationError("NaN values cannot be ordered") }
       return order
+    }
+  }
+
+  /// Like `order`, but returns nil for values that have no order between them. Kubernetes' list functions skip these.
+  static func partialOrder(
+    _ left: ExpressionValue, _ right: ExpressionValue, _ frame: inout Frame
+  ) throws -> Int? {
+    switch (left, right) {
+    case (_, .null), (_, .list), (_, .map), (_, .type), (_, .optional), (_, .extended):
+      throw EvaluationError.noOverload
+    case (.double, _), (_, .double), (.int, _), (.uint, _): return number(left, right) ?? nil
+    default: return left.typeName == right.typeName ? try order(left, right, &frame) : nil
     }
   }
 
@@ -128,7 +154,7 @@ enum Comparison {
     var pairs = pairs
     try pairs.sort {
       try frame.traverse(1)
-      return try order($0.key, $1.key, &frame).map { $0 < 0 } ?? false
+      return try order($0.key, $1.key, &frame) < 0
     }
     return pairs.map(\.value)
   }
@@ -149,7 +175,7 @@ extension ExtendedValue {
     case (.address(let left), .address(let right)): left.unmapped == right.unmapped
     case (.range(let left), .range(let right)): left.unmapped == right.unmapped
     case (.url(let left), .url(let right)): left == right
-    case (.quantity(let left), .quantity(let right)): left.capped == right.capped
+    case (.quantity(let left), .quantity(let right)): left.billionths == right.billionths
     case (.version(let left), .version(let right)): left.compare(to: right) == 0
     case (.format(let left), .format(let right)): left == right
     default: false

@@ -58,6 +58,6 @@ struct ElementSet {
         elements.append(element)
       }
     }
-    return ListValue(elements, identity: identity)
+    return ListValue(elements, identity: identity, hasSchema: true)
   }
 }

@@ -1,3 +1,5 @@
+internal import KeelsonPrimitives
+
 /// Evaluates the comprehension macros, which iterate over a list or a map.
 struct Loop: Sendable {
   let range: Code
@@ -99,7 +101,12 @@ struct Loop: Sendable {
         entries += try map.entries()
         return true
       }
-      return try frame.map(entries)
+
+      let result = try frame.map(entries)
+      guard case .map(let map) = result, map.count == entries.count else {
+        throw EvaluationError("insert failed: a key already exists")
+      }
+      return result
     }
   }
 

@@ -14,6 +14,9 @@ enum Operators {
       switch try operand(&frame) {
       case .int(let number): return .int(try checked(Int64(0).subtractingReportingOverflow(number)))
       case .double(let number): return .double(-number)
+      // Only `dyn` gets these past the type checker.
+      case .bool(let truth): return .bool(!truth)
+      case .duration(let span): return try subtract(.duration(0), .duration(span))
       default: throw EvaluationError.noOverload
       }
     }
@@ -33,10 +36,10 @@ enum Operators {
       }
     }
     func order(_ test: @escaping @Sendable (Int) -> Bool) -> Code {
-      code { .bool(try Comparison.order($0, $1, &$2).map(test) ?? false) }
+      code { .bool(test(try Comparison.order($0, $1, &$2))) }
     }
     switch name {
-    case "_==_": return code { .bool(try Comparison.areEqual($0, $1, &$2)) }
+    case "_==_": return code { .bool(try Comparison.equals($0, $1, &$2)) }
     case "_!=_": return code { .bool(try !Comparison.areEqual($0, $1, &$2)) }
     case "_<_": return order { $0 < 0 }
     case "_<=_": return order { $0 <= 0 }
@@ -125,12 +128,14 @@ enum Operators {
         var set = try ElementSet(left, &frame)
         return .list(try set.merge(right, &frame))
       }
-      return .list(ListValue(try left.elements(&frame) + right.elements(&frame)))
+      if left.isEmpty, !left.hasSchema { return .list(right) }
+      let elements = try left.elements(&frame) + right.elements(&frame)
+      return .list(ListValue(elements, identity: .position, hasSchema: left.hasSchema))
     case (.duration(let left), .duration(let right)):
       return .duration(try checked(left.addingReportingOverflow(right)))
-    case (.timestamp(let timestamp), .duration(let span)),
-      (.duration(let span), .timestamp(let timestamp)):
-      return .timestamp(try timestamp.adding(span))
+    case (.timestamp(let timestamp, let offset), .duration(let span)),
+      (.duration(let span), .timestamp(let timestamp, let offset)):
+      return .timestamp(try timestamp.adding(span), offset: offset)
     default: throw EvaluationError.noOverload
     }
   }
@@ -146,10 +151,11 @@ enum Operators {
     case (.double(let left), .double(let right)): return .double(left - right)
     case (.duration(let left), .duration(let right)):
       return .duration(try checked(left.subtractingReportingOverflow(right)))
-    case (.timestamp(let timestamp), .duration(let span)):
+    case (.timestamp(let timestamp, let offset), .duration(let span)):
       return .timestamp(
-        try timestamp.adding(try checked(Int64(0).subtractingReportingOverflow(span))))
-    case (.timestamp(let left), .timestamp(let right)):
+        try timestamp.adding(try checked(Int64(0).subtractingReportingOverflow(span))),
+        offset: offset)
+    case (.timestamp(let left, _), .timestamp(let right, _)):
       return .duration(try left.nanoseconds(since: right))
     default: throw EvaluationError.noOverload
     }

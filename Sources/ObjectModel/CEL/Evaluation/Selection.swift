@@ -36,6 +36,9 @@ enum Selection {
   static func optionalElement(
     _ key: ExpressionValue, of value: ExpressionValue
   ) throws -> ExpressionValue? {
+    if case .optional(nil) = value { return nil }
+    try requireIndex(key)
+
     switch value {
     case .map(let map): return try map.value(for: key)
     case .list(let list):
@@ -45,6 +48,14 @@ enum Selection {
       return index >= 0 && index < list.count ? try list.element(at: Int(index)) : nil
     case .optional(let inner): return try inner.flatMap { try optionalElement(key, of: $0) }
     default: return nil
+    }
+  }
+
+  /// Throws for a value that can be neither a key nor an index.
+  static func requireIndex(_ key: ExpressionValue) throws {
+    switch key {
+    case .string, .int, .uint, .double, .bool: break
+    default: throw EvaluationError("invalid qualifier type: \(key.typeName)")
     }
   }
 

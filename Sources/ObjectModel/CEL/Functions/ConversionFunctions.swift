@@ -52,10 +52,11 @@ enum ConversionFunctions {
       },
       Function("timestamp(string) -> timestamp") { values, frame in
         let text = try values.string(0, &frame)
-        guard let timestamp = Timestamp(dateTime: text) else {
+        guard !text.utf8.contains(UInt8(ascii: " ")), let time = ExpressionValue(dateTime: text)
+        else {
           throw conversion("string", "google.protobuf.Timestamp")
         }
-        return .timestamp(timestamp)
+        return time
       },
       Function("timestamp(int) -> timestamp") { values, _ in
         guard let timestamp = Timestamp(validating: try values.int(0)) else {
@@ -118,7 +119,7 @@ enum ConversionFunctions {
       // The range check is exclusive, so -2⁶³ itself is rejected.
       case .double(let number): number > -0x1p63 && number < 0x1p63 ? Int64(number) : nil
       case .string(let text): Int64(text)
-      case .timestamp(let timestamp): timestamp.seconds
+      case .timestamp(let timestamp, _): timestamp.seconds
       case .duration(let span): span
       default: throw EvaluationError.noOverload
       }
@@ -134,7 +135,7 @@ enum ConversionFunctions {
       switch values[0] {
       case .int(let number): UInt64(exactly: number)
       case .double(let number): number >= 0 && number < 0x1p64 ? UInt64(number) : nil
-      case .string(let text): UInt64(text)
+      case .string(let text): text.utf8.allSatisfy(isDigit) ? UInt64(text) : nil
       default: throw EvaluationError.noOverload
       }
     guard let number else { throw EvaluationError("unsigned integer overflow: out of range") }
@@ -149,7 +150,12 @@ enum ConversionFunctions {
     case .int(let number): return .double(Double(number))
     case .uint(let number): return .double(Double(number))
     case .string(let text):
-      guard let number = Double(text), number.isFinite || !text.utf8.contains(where: isDigit) else {
+      // Go requires an exponent of a hexadecimal number.
+      let letters = text.utf8.map { $0 | 0x20 }
+      let isComplete = !letters.contains(UInt8(ascii: "x")) || letters.contains(UInt8(ascii: "p"))
+      guard isComplete, let number = Double(text),
+        number.isFinite || !text.utf8.contains(where: isDigit)
+      else {
         throw conversion("string", "double")
       }
       return .double(number)

@@ -23,9 +23,14 @@ enum ListFunctions {
     ]
   }
 
-  private static let sums: [Function] = ["int", "uint", "double", "duration"].map {
-    (type: ByteString) -> Function in
-    Function("(list(\(type))).sum() -> \(type)", sum)
+  private static let sums: [Function] = [.int(0), .uint(0), .double(0), .duration(0)].map {
+    (zero: ExpressionValue) -> Function in
+    let type = if case .duration = zero { "duration" } else { zero.typeName }
+    return Function("(list(\(type))).sum() -> \(type)") { values, frame in
+      let elements = try values.list(0).elements(&frame)
+      try frame.charge(elements.count)
+      return try elements.reduce(zero) { try Operators.add($0, $1, &frame) }
+    }
   }
 
   private static let others: [Function] =
@@ -76,7 +81,9 @@ enum ListFunctions {
     let elements = try values.list(0).elements(&frame)
     try frame.charge(elements.count)
     for (first, second) in zip(elements, elements.dropFirst()) {
-      if let order = try Comparison.order(first, second, &frame), order > 0 { return .bool(false) }
+      if let order = try Comparison.partialOrder(first, second, &frame), order > 0 {
+        return .bool(false)
+      }
     }
     return .bool(true)
   }
@@ -90,22 +97,13 @@ enum ListFunctions {
       throw EvaluationError("\(isGreatest ? "max" : "min") called on empty list")
     }
     for element in elements.dropFirst() {
-      if let order = try Comparison.order(element, best, &frame), isGreatest ? order > 0 : order < 0
+      if let order = try Comparison.partialOrder(best, element, &frame),
+        isGreatest ? order < 0 : order > 0
       {
         best = element
       }
     }
     return best
-  }
-
-  private static func sum(
-    _ values: [ExpressionValue], _ frame: inout Frame
-  ) throws -> ExpressionValue {
-    let elements = try values.list(0).elements(&frame)
-    try frame.charge(elements.count)
-    guard var sum = elements.first else { return .int(0) }
-    for element in elements.dropFirst() { sum = try Operators.add(sum, element, &frame) }
-    return sum
   }
 
   private static func findIndex(

@@ -113,7 +113,8 @@ enum MathFunctions {
       case .int, .uint, .double: break
       default: throw EvaluationError.noOverload
       }
-      if let order = try Comparison.order(number, best, &frame), isGreatest ? order > 0 : order < 0
+      if let order = try Comparison.partialOrder(number, best, &frame),
+        isGreatest ? order > 0 : order < 0
       {
         best = number
       }

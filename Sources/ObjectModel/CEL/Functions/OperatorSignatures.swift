@@ -9,21 +9,25 @@ enum OperatorSignatures {
 
   static let all: [ByteString] = others + arithmetic + comparisons
 
-  private static let others: [ByteString] =
-    [
-      "_==_(A, A) -> bool", "_!=_(A, A) -> bool", "@in(A, list(A)) -> bool",
-      "@in(A, map(A, B)) -> bool", "!_(bool) -> bool", "-_(int) -> int", "-_(double) -> double",
-      "_+_(string, string) -> string", "_+_(bytes, bytes) -> bytes",
-      "_+_(list(A), list(A)) -> list(A)", "_+_(duration, duration) -> duration",
-      "_+_(timestamp, duration) -> timestamp", "_+_(duration, timestamp) -> timestamp",
-      "_-_(duration, duration) -> duration", "_-_(timestamp, duration) -> timestamp",
-      "_-_(timestamp, timestamp) -> duration", "_%_(int, int) -> int", "_%_(uint, uint) -> uint",
-    ]
+  private static let others: [ByteString] = [
+    "_==_(A, A) -> bool", "_!=_(A, A) -> bool", "@in(A, list(A)) -> bool",
+    "@in(A, map(A, B)) -> bool", "!_(bool) -> bool",
+  ]
 
-  private static let arithmetic: [ByteString] = ["_+_", "_-_", "_*_", "_/_"].flatMap {
-    (name: ByteString) -> [ByteString] in
-    numbers.map { "\(name)(\($0), \($0)) -> \($0)" }
-  }
+  /// The order is that of cel-go, because the first overload that fits decides a type that is still open.
+  private static let arithmetic: [ByteString] = [
+    "-_(double) -> double", "-_(int) -> int",
+    "_+_(bytes, bytes) -> bytes", "_+_(double, double) -> double",
+    "_+_(duration, duration) -> duration", "_+_(duration, timestamp) -> timestamp",
+    "_+_(timestamp, duration) -> timestamp", "_+_(int, int) -> int",
+    "_+_(list(A), list(A)) -> list(A)", "_+_(string, string) -> string", "_+_(uint, uint) -> uint",
+    "_-_(double, double) -> double", "_-_(duration, duration) -> duration", "_-_(int, int) -> int",
+    "_-_(timestamp, duration) -> timestamp", "_-_(timestamp, timestamp) -> duration",
+    "_-_(uint, uint) -> uint",
+    "_*_(double, double) -> double", "_*_(int, int) -> int", "_*_(uint, uint) -> uint",
+    "_/_(double, double) -> double", "_/_(int, int) -> int", "_/_(uint, uint) -> uint",
+    "_%_(int, int) -> int", "_%_(uint, uint) -> uint",
+  ]
 
   private static let comparisons: [ByteString] = ["_<_", "_<=_", "_>_", "_>=_"].flatMap {
     (name: ByteString) -> [ByteString] in

@@ -29,17 +29,16 @@ enum OptionalFunctions {
     Function("(list(optional(A))).unwrapOpt() -> list(A)", unwrap),
   ]
 
-  /// Compiles `or` and `orValue`, which evaluate their argument only if the receiver is empty.
+  /// Compiles `or` and `orValue`, which evaluate their argument only if the receiver is empty. A receiver that is no
+  /// optional is the result.
   static func alternative(_ first: @escaping Code, _ second: @escaping Code, isValue: Bool) -> Code
   {
     { frame in
       try frame.charge(1)
       let value = try first(&frame)
-      if let content = try Selection.content(of: value) { return isValue ? content : value }
-      let other = try second(&frame)
-      if isValue { return other }
-      guard case .optional = other else { throw EvaluationError.noOverload }
-      return other
+      guard case .optional(let content) = value else { return value }
+      guard let content else { return try second(&frame) }
+      return isValue ? content : value
     }
   }
 

@@ -10,20 +10,20 @@ enum QuantityFunctions {
   private static let reading: [Function] = [
     Function("quantity(string) -> kubernetes.Quantity") { values, frame in
       let text = try values.string(0, &frame)
-      guard let parsed = Quantity(saturating: text) else {
+      guard let parsed = ScaledQuantity(text) else {
         throw EvaluationError("quantities must match the regular expression: \(quoted(text))")
       }
       return .extended(.quantity(parsed))
     },
     Function("isQuantity(string) -> bool") { values, frame in
       let text = try values.string(0, &frame)
-      return .bool(Quantity(saturating: text) != nil)
+      return .bool(ScaledQuantity(text) != nil)
     },
     Function("sign(kubernetes.Quantity) -> int") { values, _ in
-      .int(try Int64(quantity(values, 0).capped.signum()))
+      .int(try Int64(quantity(values, 0).billionths.signum()))
     },
     Function("(kubernetes.Quantity).sign() -> int") { values, _ in
-      .int(try Int64(quantity(values, 0).capped.signum()))
+      .int(try Int64(quantity(values, 0).billionths.signum()))
     },
     Function("(kubernetes.Quantity).isInteger() -> bool") { values, _ in
       .bool(try quantity(values, 0).integer != nil)
@@ -35,33 +35,33 @@ enum QuantityFunctions {
       return .int(integer)
     },
     Function("(kubernetes.Quantity).asApproximateFloat() -> double") { values, _ in
-      .double(try Double(quantity(values, 0).capped) / 1e9)
+      .double(try Double(quantity(values, 0).billionths) / 1e9)
     },
   ]
 
   private static let arithmetic: [Function] = ["kubernetes.Quantity", "int"].flatMap { type in
     [
       Function("(kubernetes.Quantity).add(\(type)) -> kubernetes.Quantity") { values, _ in
-        .extended(.quantity(Quantity(billionths: try operand(values, 0) + operand(values, 1))))
+        .extended(.quantity(try quantity(values, 0).adding(operand(values))))
       },
       Function("(kubernetes.Quantity).sub(\(type)) -> kubernetes.Quantity") { values, _ in
-        .extended(.quantity(Quantity(billionths: try operand(values, 0) - operand(values, 1))))
+        .extended(.quantity(try quantity(values, 0).adding(operand(values).negated)))
       },
     ]
   }
 
   private static let comparisons: [Function] = Function.comparisons("kubernetes.Quantity") {
     values, _ in
-    Int(try (quantity(values, 0).capped - quantity(values, 1).capped).signum())
+    Int(try (quantity(values, 0).billionths - quantity(values, 1).billionths).signum())
   }
 
-  /// Returns a quantity or integer argument in billionths.
-  private static func operand(_ values: [ExpressionValue], _ index: Int) throws -> Int128 {
-    if index == 1, case .int(let number) = values[index] { return Int128(number) * 1_000_000_000 }
-    return try quantity(values, index).capped
+  /// Returns the argument of `add` or `sub`, which is a quantity or an integer.
+  private static func operand(_ values: [ExpressionValue]) throws -> ScaledQuantity {
+    if case .int(let number) = values[1] { return ScaledQuantity(number) }
+    return try quantity(values, 1)
   }
 
-  private static func quantity(_ values: [ExpressionValue], _ index: Int) throws -> Quantity {
+  private static func quantity(_ values: [ExpressionValue], _ index: Int) throws -> ScaledQuantity {
     if case .quantity(let quantity) = try values.extended(index) { return quantity }
     throw EvaluationError.noOverload
   }

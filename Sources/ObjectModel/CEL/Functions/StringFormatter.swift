@@ -3,7 +3,7 @@ internal import KeelsonPrimitives
 
 /// Implements the `format` method of strings: `"%s has %d".format([…])`.
 ///
-/// Source: "Format" in https://pkg.go.dev/github.com/google/cel-go/ext#Strings.
+/// Source: "Format" in https://pkg.go.dev/github.com/google/cel-go/ext#Strings, in version 2 of that library.
 enum StringFormatter {
   static func fill(
     _ template: ByteString, with arguments: ListValue, _ frame: inout Frame
@@ -80,7 +80,6 @@ enum StringFormatter {
       return try number(value, isScientific: clause == "e", places: places ?? 6)
     case (_, .int(let number)): return digits(number)
     case (_, .uint(let number)): return digits(number)
-    case ("d", .double(let number)) where !number.isFinite: return name(number)
     case ("b", .bool(let truth)): return truth ? "1" : "0"
     case (_, .string(let text)) where radix == 16: return try hexadecimal(text.utf8)
     case (_, .bytes(let bytes)) where radix == 16: return try hexadecimal(bytes)
@@ -105,19 +104,34 @@ enum StringFormatter {
     return EvaluationError("error during formatting: \(rule), was given \(type)")
   }
 
-  private static func name(_ number: Double) -> ByteString {
-    StringConversion.name(number, infinity: "Infinity", negative: "-Infinity") ?? ""
-  }
-
+  /// Formats a double for `%f` or `%e`, in the conventions of US English.
   private static func number(
     _ value: ExpressionValue, isScientific: Bool, places: Int
   ) throws -> ByteString {
-    guard let number = Comparison.double(value) else {
-      throw failure(isScientific ? "e" : "f", given: value.typeName)
-    }
-    if !number.isFinite { return name(number) }
+    let number =
+      switch value {
+      case .double(let number): number
+      case .string("NaN"): Double.nan
+      case .string("Infinity"): Double.infinity
+      case .string("-Infinity"): -Double.infinity
+      default: throw failure(isScientific ? "e" : "f", given: value.typeName)
+      }
+    if let name = StringConversion.name(number, infinity: "∞", negative: "-∞") { return name }
+
     let decimal = Decimal(exact: number)
-    return isScientific ? decimal.scientific(places: places) : decimal.fixed(places: places)
+    return isScientific
+      ? decimal.scientific(places: places) : grouped(decimal.fixed(places: places))
+  }
+
+  /// Separates the thousands of a number by commas.
+  private static func grouped(_ number: ByteString) -> ByteString {
+    var bytes = Array(number.utf8)
+    let start = number.hasPrefix("-") ? 1 : 0
+    let point = bytes.firstIndex(of: UInt8(ascii: ".")) ?? bytes.count
+    for position in stride(from: point - 3, to: start, by: -3) {
+      bytes.insert(UInt8(ascii: ","), at: position)
+    }
+    return ByteString(decoding: bytes)
   }
 
   /// Formats a value for `%s`. Map entries are sorted by the string form of their keys.
@@ -128,29 +142,34 @@ enum StringFormatter {
     switch value {
     case .null: return "null"
     case .type(let name): return name
-    case .double(let number):
-      return number.isFinite ? Decimal(shortest: number).fixed() : name(number)
     case .list(let list):
-      var parts: [ByteString] = []
-      for element in try list.elements(&frame) {
-        let part = try string(element, &frame)
-        try frame.traverse(part.utf8.count)
-        parts.append(part)
-      }
+      let parts = try list.elements(&frame).map { try element($0, &frame) }
       return "[" + parts.joined(separator: ", ") + "]"
     case .map(let map):
-      var entries: [(key: ByteString, text: ByteString)] = []
-      for entry in try map.entries() {
-        let key = try string(entry.key, &frame)
-        let text = "\(key): \(try string(entry.value, &frame))"
-        try frame.traverse(text.utf8.count)
-        entries.append((key, text))
+      var entries = try map.entries().map {
+        (key: try element($0.key, &frame), value: try element($0.value, &frame))
       }
       entries.sort { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
-      return "{" + entries.map(\.text).joined(separator: ", ") + "}"
+      return "{" + entries.map { "\($0.key):\($0.value)" }.joined(separator: ", ") + "}"
     case .optional, .extended:
       throw failure("s", given: value.typeName)
     default: return try StringConversion.text(value)
+    }
+  }
+
+  /// Formats a part of a list or a map, which looks like a CEL literal.
+  private static func element(_ value: ExpressionValue, _ frame: inout Frame) throws -> ByteString {
+    let plain = try string(value, &frame)
+    try frame.traverse(plain.utf8.count)
+    switch value {
+    case .string: return GoText.quoted(plain)
+    case .bytes: return "b" + GoText.quoted(plain)
+    case .timestamp: return "timestamp(\"\(plain)\")"
+    case .duration: return "duration(\"\(plain)\")"
+    case .double(let number):
+      try frame.charge(10)
+      return number.isFinite ? Decimal(exact: number).fixed(places: 6) : "\"\(plain)\""
+    default: return plain
     }
   }
 }

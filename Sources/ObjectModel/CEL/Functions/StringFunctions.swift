@@ -98,10 +98,12 @@ enum StringFunctions {
     let text = try Array(values.string(0, &frame))
     let part = try values.string(1, &frame)
     let search = SubstringSearch(part, inTextOf: text.count)
-    let bound = values.count > 2 ? try checkedIndex(values.int(2), in: 0...text.count) : nil
+    if part.isEmpty { return values.count > 2 ? values[2] : .int(isLast ? Int64(text.count) : 0) }
+
+    let bound = values.count > 2 ? try checkedIndex(values.int(2), in: 0...Int.max) : nil
+    if let bound, bound >= text.count { return .int(-1) }
     if isLast {
-      let last = min(bound ?? text.count, text.count - search.count)
-      if search.count == 0 { return .int(Int64(last)) }
+      let last = bound ?? text.count
       return .int(
         Int64(search.positions(in: text, isOverlapping: true).last { $0 <= last } ?? -1))
     }

@@ -34,7 +34,7 @@ enum TimeFunctions {
         .int(try span(values) / 1_000_000_000)
       },
       Function("(duration).getMilliseconds() -> int") { values, _ in
-        .int(try span(values) / 1_000_000 % 1000)
+        .int(try span(values) / 1_000_000)
       },
     ]
 
@@ -55,7 +55,7 @@ enum TimeFunctions {
   }
 
   private static func timestamp(_ values: [ExpressionValue]) throws -> Timestamp {
-    if case .timestamp(let timestamp) = values[0] { return timestamp }
+    if case .timestamp(let timestamp, _) = values[0] { return timestamp }
     throw EvaluationError.noOverload
   }
 

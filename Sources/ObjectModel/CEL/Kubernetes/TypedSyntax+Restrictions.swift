@@ -1,6 +1,21 @@
-internal import KeelsonPrimitives
+public import KeelsonPrimitives
 
-/// The checks of kube-apiserver that go beyond `Compiler`. They apply only to new rules, so that stored ones keep running.
+extension Expression {
+  /// Returns why kube-apiserver would reject a new expression that `init` accepts, or nil if it would not.
+  public static func restriction(
+    of source: ByteString, variables: [ExpressionVariable], allowsPatchTypes: Bool
+  ) -> ByteString? {
+    guard
+      let tree = try? TypedSyntax(source, variables: variables, allowsPatchTypes: allowsPatchTypes)
+    else { return nil }
+
+    let errors = tree.restrictionErrors
+    if !errors.isEmpty { return "compilation failed: \(ExpressionIssues(errors, in: source).text)" }
+    return tree.instantiationError.map { "program instantiation failed: \($0)" }
+  }
+}
+
+/// The checks of kube-apiserver that go beyond `Compiler`. They apply only to new expressions, so that stored ones keep running.
 extension TypedSyntax {
   /// Returns why kube-apiserver would not compile the expression.
   var restrictionErrors: [SyntaxError] {
@@ -37,6 +52,9 @@ extension TypedSyntax {
         return "reference to undefined type: \(name)"
       }
       do {
+        if case .index(_, let index, _) = syntax.kind, let key = try Self.folded(index) {
+          try Selection.requireIndex(key)
+        }
         if case nil = try Self.folded(syntax) { pending += syntax.children }
       } catch {
         return (error as? EvaluationError)?.message ?? "\(error)"
@@ -73,7 +91,12 @@ extension TypedSyntax {
 
   /// Evaluates a literal or its conversion, which kube-apiserver does before any request. Returns nil for anything else.
   private static func folded(_ syntax: Syntax) throws -> ExpressionValue? {
-    if case .constant(let value) = syntax.kind { return value }
+    switch syntax.kind {
+    case .constant(let value): return value
+    case .list(let elements) where elements.isEmpty: return .list(ListValue([]))
+    case .map(let entries) where entries.isEmpty: return .map(try MapValue([]))
+    default: break
+    }
     guard case .call(let name, nil, let arguments) = syntax.kind, arguments.count == 1,
       ["bool", "bytes", "double", "duration", "dyn", "int", "string", "timestamp", "uint"]
         .contains(name), let value = try folded(arguments[0])

@@ -73,10 +73,11 @@ extension ExpressionValue {
     }
     switch type {
     case .timestamp:
-      guard let timestamp = Timestamp(dateTime: text) ?? Timestamp(date: text) else {
+      if let date = Timestamp(date: text) { return .timestamp(date) }
+      guard let time = ExpressionValue(dateTime: text) else {
         throw EvaluationError("\(quoted(text)) is no date")
       }
-      return .timestamp(timestamp)
+      return time
     case .duration:
       guard let nanoseconds = GoDuration.nanoseconds(text) else {
         throw EvaluationError("\(quoted(text)) is no duration")

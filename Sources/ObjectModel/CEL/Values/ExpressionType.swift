@@ -54,9 +54,29 @@ public indirect enum ExpressionType: Hashable, Sendable {
     if case .unordered(let element, _) = self { .list(element) } else { self }
   }
 
-  /// Returns whether a value has this type. Element types are not checked.
+  /// Whether a value of any type fits.
+  private var isOpen: Bool {
+    switch self {
+    case .dyn, .parameter: true
+    default: false
+    }
+  }
+
+  /// The type that other expressions of a policy see for a variable of this type.
+  public var asVariable: ExpressionType {
+    switch seen {
+    case .list(let element): .list(element.asVariable)
+    case .map(let key, let value): .map(key.asVariable, value.asVariable)
+    case .optional, .object, .extended, .type, .parameter: .dyn
+    default: self
+    }
+  }
+
+  /// Returns whether a value has this type. As in cel-go, only the first element of a list is checked.
   func accepts(_ value: ExpressionValue) -> Bool {
     switch (self, value) {
+    case (.list(let element), .list(let list)) where !list.isEmpty && !element.isOpen:
+      (try? list.element(at: 0)).map(element.accepts) ?? true
     case (.dyn, _), (.parameter, _), (.null, .null), (.bool, .bool), (.int, .int), (.uint, .uint),
       (.double, .double), (.string, .string), (.bytes, .bytes), (.timestamp, .timestamp),
       (.duration, .duration), (.type, .type), (.list, .list), (.unordered, .list), (.map, .map),

@@ -10,7 +10,8 @@ public enum ExpressionValue: Sendable {
   /// Strings are compared bytewise, and their length is counted in code points.
   case string(ByteString)
   case bytes([UInt8])
-  case timestamp(Timestamp)
+  /// `offset` is that of the zone in which the time was written, in seconds. Only `string()` shows it.
+  case timestamp(Timestamp, offset: Int32 = 0)
   /// A duration in nanoseconds.
   case duration(Int64)
   case list(ListValue)
@@ -59,6 +60,16 @@ public enum ExpressionValue: Sendable {
     }
   }
 
+  /// Whether this is a list, a map or an object that a CRD's schema describes. Kubernetes implements these itself, and
+  /// they are stricter than those of CEL.
+  var hasSchema: Bool {
+    switch self {
+    case .list(let list): list.hasSchema
+    case .map(let map): map.hasSchema
+    default: false
+    }
+  }
+
   /// Whether this is the zero value of its type: `0`, `""`, `[]`, `null`.
   var isZero: Bool {
     switch self {
@@ -69,12 +80,11 @@ public enum ExpressionValue: Sendable {
     case .double(let number): number == 0
     case .string(let text): text.isEmpty
     case .bytes(let bytes): bytes.isEmpty
-    case .timestamp(let timestamp): timestamp == Timestamp.zero
+    case .timestamp(let timestamp, _): timestamp == Timestamp.zero
     case .duration(let nanoseconds): nanoseconds == 0
-    case .list(let list): list.isEmpty
-    case .map(let map): map.isEmpty
-    case .optional(let value): value == nil
-    case .type, .extended: false
+    case .list(let list): list.isEmpty && !list.hasSchema
+    case .map(let map): map.isEmpty && !map.hasSchema
+    case .optional, .type, .extended: false
     }
   }
 }
@@ -84,7 +94,7 @@ public enum ExtendedValue: Sendable {
   case address(IPAddress)
   case range(IPRange)
   case url(URLParts)
-  case quantity(Quantity)
+  case quantity(ScaledQuantity)
   case version(SemanticVersion)
   case format(NamedFormat)
   case access(AccessCheck)

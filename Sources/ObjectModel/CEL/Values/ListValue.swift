@@ -11,17 +11,19 @@ public final class ListValue: Sendable {
   let storage: Storage
   /// How elements are matched in equality tests and concatenation.
   let identity: ElementIdentity
+  let hasSchema: Bool
   let depth: Int
   public let count: Int
 
   /// Creates a list from evaluated elements. Cost: O(n).
   public convenience init(_ values: [ExpressionValue]) { self.init(values, identity: .position) }
 
-  init(_ values: [ExpressionValue], identity: ElementIdentity) {
+  init(_ values: [ExpressionValue], identity: ElementIdentity, hasSchema: Bool = false) {
     // The cost limits alone would allow lists of gigabytes.
     WorkBudget.charge(steps: values.count * MemoryLayout<ExpressionValue>.stride)
     storage = .values(values)
     self.identity = identity
+    self.hasSchema = hasSchema
     count = values.count
     var deepest = 0
     for value in values { deepest = max(deepest, value.depth) }
@@ -40,6 +42,7 @@ public final class ListValue: Sendable {
       storage = .data(node, element: .dyn)
       identity = .position
     }
+    if case .dyn = type { hasSchema = false } else { hasSchema = true }
     self.count = count
     depth = 1
   }

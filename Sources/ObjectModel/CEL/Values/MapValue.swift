@@ -21,25 +21,33 @@ public final class MapValue: Sendable {
   }
 
   private let storage: Storage
+  let hasSchema: Bool
   let depth: Int
   public let count: Int
 
-  /// Creates a map. Throws for a duplicate key or an unsupported key type. Cost: O(n).
+  /// Creates a map. Of several entries with one key, the last counts. Throws for an unsupported key type. Cost: O(n).
   public init(_ entries: [Entry]) throws(EvaluationError) {
     var positions = [MapKey: Int](minimumCapacity: entries.count)
+    var distinct: [Entry] = []
+    distinct.reserveCapacity(entries.count)
     var deepest = 0
-    for (position, entry) in entries.enumerated() {
+    for entry in entries {
       guard let key = MapKey(literal: entry.key) else {
         throw EvaluationError("unsupported key type: \(entry.key.typeName)")
       }
-      guard positions.updateValue(position, forKey: key) == nil else {
-        throw EvaluationError("Failed with repeated key")
+      if let position = positions[key] {
+        distinct[position] = entry
+      } else {
+        positions[key] = distinct.count
+        distinct.append(entry)
       }
       deepest = max(deepest, entry.value.depth)
     }
-    storage = .entries(entries, positions: positions)
+
+    storage = .entries(distinct, positions: positions)
+    hasSchema = false
     depth = deepest + 1
-    count = entries.count
+    count = distinct.count
   }
 
   init(_ node: any DataNode, count: Int, as type: ExpressionType) {
@@ -48,6 +56,7 @@ public final class MapValue: Sendable {
     case .map(_, let value): storage = .data(node, value: value)
     default: storage = .data(node, value: .dyn)
     }
+    if case .dyn = type { hasSchema = false } else { hasSchema = true }
     self.count = count
     depth = 1
   }
@@ -55,6 +64,7 @@ public final class MapValue: Sendable {
   /// Creates a map whose values are computed on access.
   public init(_ members: any DeferredMembers, names: [ByteString]) {
     storage = .deferred(members, names: names)
+    hasSchema = false
     count = names.count
     depth = 1
   }
@@ -66,8 +76,23 @@ public final class MapValue: Sendable {
     if case .entries(let entries, let positions) = storage {
       return MapKey(key).flatMap { positions[$0] }.map { entries[$0].value }
     }
-    guard case .string(let name) = key else { return nil }
-    return try value(named: name)
+    if case .string(let name) = key { return try value(named: name) }
+    if hasSchema { throw .noOverload }
+    return nil
+  }
+
+  /// Returns the value for the key of another map's entry. Two objects also find each other's nulls and undeclared
+  /// fields, which expressions cannot select.
+  func counterpart(
+    ofEntry index: Int, withKey key: ExpressionValue, in other: MapValue
+  ) throws(EvaluationError) -> ExpressionValue? {
+    guard case .object(let node, let object) = storage,
+      case .object(let otherNode, _) = other.storage,
+      case .string(let escaped) = key
+    else { return try value(for: key) }
+
+    guard let value = node.member(named: otherNode.member(at: index).name) else { return nil }
+    return try ExpressionValue(value, as: object.fields[escaped]?.type ?? .dyn)
   }
 
   public func value(named name: ByteString) throws(EvaluationError) -> ExpressionValue? {
@@ -81,6 +106,8 @@ public final class MapValue: Sendable {
       guard let field = object.fields[name], let value = node.member(named: field.name) else {
         return nil
       }
+      // A field that is null counts as absent, unlike an entry of a map.
+      if case .null = value.form { return nil }
       return try ExpressionValue(value, as: field.type)
     case .deferred(let members, _): return try members.value(named: name)
     }

@@ -28,6 +28,8 @@ public struct NamedFormat: Hashable, Sendable {
   private static let subdomain = compiled(
     #"[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*"#)
   private static let word = compiled("([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]")
+  private static let base64 = compiled(
+    "([A-Za-z0-9+/]{4})*[A-Za-z0-9+/]{2}(==|[A-Za-z0-9+/][A-Za-z0-9+/=])")
   private static let uuid = compiled(
     "(?i)[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}")
 
@@ -52,7 +54,7 @@ public struct NamedFormat: Hashable, Sendable {
     case "qualifiedName": return checkQualifiedName(text)
     case "uri": return URLParts(text) == nil ? ["must be an absolute URL or an absolute path"] : []
     case "uuid": return Self.uuid?.matches(text) == true ? [] : ["does not match the UUID format"]
-    case "byte": return Base64.decodedWithOptionalPadding(text) == nil ? ["invalid base64"] : []
+    case "byte": return Self.base64?.matches(text) == true ? [] : ["invalid base64"]
     case "date": return Timestamp(date: text) == nil ? ["invalid date"] : []
     default: return Timestamp(dateTime: text) == nil ? ["invalid datetime"] : []
     }

@@ -15,7 +15,7 @@ enum StringConversion {
         throw EvaluationError("invalid UTF-8 in bytes, cannot convert to string")
       }
       return text
-    case .timestamp(let timestamp): return timestamp.nanoText
+    case .timestamp(let timestamp, let offset): return timestamp.nanoText(offset: offset)
     case .duration(let nanoseconds): return GoDuration.secondsText(nanoseconds)
     case .extended(.address(let address)): return address.text
     case .extended(.range(let range)): return "\(range.address.text)/\(range.length)"

@@ -24,6 +24,17 @@ extension Timestamp {
     self.init(seconds: seconds, nanoseconds: nanoseconds)
   }
 
+  /// Formats the time in RFC 3339, in the zone with this offset in seconds.
+  func nanoText(offset: Int32) -> ByteString {
+    guard offset != 0,
+      let local = Timestamp(validating: seconds + Int64(offset), nanoseconds: nanoseconds)
+    else { return nanoText }
+
+    let minutes = abs(offset) / 60
+    let digits = [minutes / 60, minutes % 60].map { ($0 < 10 ? "0" : "") + ByteString($0) }
+    return local.nanoText.dropLast() + (offset < 0 ? "-" : "+") + digits.joined(separator: ":")
+  }
+
   /// Returns the timestamp plus a duration in nanoseconds.
   func adding(_ duration: Int64) throws(EvaluationError) -> Timestamp {
     let sum = Int64(nanoseconds) + duration % 1_000_000_000
@@ -43,5 +54,16 @@ extension Timestamp {
       throw EvaluationError("duration overflow: out of range")
     }
     return duration
+  }
+}
+
+extension ExpressionValue {
+  /// Parses RFC 3339, and keeps the offset of the zone.
+  init?(dateTime text: ByteString) {
+    guard let timestamp = Timestamp(dateTime: text) else { return nil }
+    let zone = ByteString(text.suffix(6))
+    let hasOffset = zone.hasPrefix("+") || zone.hasPrefix("-")
+    let offset = hasOffset ? try? TimeZone.offset(zone, at: timestamp.seconds, nil) : nil
+    self = .timestamp(timestamp, offset: Int32(offset ?? 0))
   }
 }

@@ -9,8 +9,6 @@ internal import KeelsonPrimitives
 extension RuleChecker {
   typealias Names = CustomResourceDefinitionNames
 
-  private static let approval = "api-approved.kubernetes.io"
-
   /// Validates a new CRD.
   mutating func checkNewCRD(_ crd: CRD) {
     if !crd.metadata.name.isEmpty { checkCRDName(crd) }
@@ -130,30 +128,14 @@ extension RuleChecker {
 
   // MARK: The approval of Kubernetes' own groups
 
-  private enum Approval { case missing, malformed, given }
-
-  private static func approval(of crd: CRD) -> Approval {
-    let text = crd.metadata.annotations[approval] ?? ""
-    if text.isEmpty { return .missing }
-    return text.hasPrefix("unapproved") || URLParts(text)?.host.isEmpty == false
-      ? .given : .malformed
-  }
-
   private mutating func checkApproval(_ crd: CRD, replacing old: CRD?) {
-    let group = "." + crd.spec.group
-    let state = Self.approval(of: crd)
-    guard group.hasSuffix(".k8s.io") || group.hasSuffix(".kubernetes.io"),
-      state != old.map(Self.approval(of:))
+    guard let approval = APIApproval(of: crd.raw),
+      approval.state != old.flatMap({ APIApproval(of: $0.raw) })?.state
     else { return }
-    let field = \CRD.metadata.annotations[Self.approval]
-    let rule = "protected groups must have approval annotation \"\(Self.approval)\""
-    let link = "see https://github.com/kubernetes/enhancements/pull/1111"
-    if state == .missing { required(field, "\(rule), \(link)") }
-    if state == .malformed {
-      invalid(
-        field, of: crd,
-        "\(rule) with either a URL or a reason starting with \"unapproved\", \(link)")
-    }
+
+    let field = \CRD.metadata.annotations[APIApproval.annotation]
+    if approval.state == .missing { required(field, approval.message) }
+    if approval.state == .malformed { invalid(field, of: crd, approval.message) }
   }
 
   // MARK: Conversion

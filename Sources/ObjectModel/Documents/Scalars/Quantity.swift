@@ -43,6 +43,9 @@ public struct Quantity: Hashable, Sendable {
   /// Returns whether a string is a well-formed quantity, even if it is too large to represent.
   public static func isValid(_ text: ByteString) -> Bool { QuantityText(text) != nil }
 
+  /// Returns the power of ten with which Kubernetes holds a quantity in 64 bits, or nil if it uses a big decimal.
+  public static func scale(of text: ByteString) -> Int? { QuantityText(text)?.scale }
+
   /// Returns the sum in this quantity's format, or in the other's if this one is zero. On overflow, returns the larger
   /// value.
   public func adding(_ other: Quantity) -> Quantity {

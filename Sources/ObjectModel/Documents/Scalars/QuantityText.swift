@@ -177,6 +177,16 @@ struct QuantityText {
     return power <= 18 ? Int128(number) : Int128(number) * ten(to: power - 18)
   }
 
+  /// See `Quantity.scale(of:)`.
+  var scale: Int? {
+    guard !isTooLong, decimals < 18 else { return nil }
+    if power > 0 {
+      let digitsMax = 14 - 3 * power / 10
+      return decimals == 0 && digitsMax > 0 && number < Self.ten(to: digitsMax) ? 0 : nil
+    }
+    return number < Self.ten(to: 18) && exponent - decimals >= -9 ? exponent - decimals : nil
+  }
+
   /// Whether kube-apiserver serializes the original string unchanged. It does so for canonical strings, and for some
   /// others such as `+5` and `1.250`.
   var isPreserved: Bool {

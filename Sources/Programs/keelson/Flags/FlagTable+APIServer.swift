@@ -11,7 +11,7 @@ extension FlagDefinition {
     ),
     works(
       "admission-control-config-file", .text, "", .apiServer,
-      "AdmissionConfiguration file with the defaults and exemptions of Pod Security, and the limits of EventRateLimit."
+      "AdmissionConfiguration file for PodSecurity, EventRateLimit, ResourceQuota and the credentials for webhooks."
     ),
     works(
       "advertise-address", .text, "", .apiServer,

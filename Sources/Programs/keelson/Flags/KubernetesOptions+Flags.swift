@@ -6,6 +6,7 @@ internal import KeelsonPrimitives
 internal import KeelsonProxy
 internal import KeelsonRegistry
 internal import KeelsonRequests
+internal import KeelsonKubernetesWebhooks
 
 /// Parses the flags for admission, served APIs and Service ranges.
 extension KubernetesOptions {
@@ -13,7 +14,9 @@ extension KubernetesOptions {
     self.init()
     proxy = try ProxyOptions(values)
     authorizers = try WebhookFlags.authorizers(values)
-    admission = try Self.configuredAdmission(values)
+    let configured = try Self.configuredAdmission(values)
+    webhookCredentials = try WebhookFlags.credentials(in: configured)
+    admission = configured.settings
     admission.allowsPrivileged = values.flag("allow-privileged")
     admission.disabledPlugins = try Self.disabledPlugins(values)
     admission.enabledPlugins = Self.plugins(named: values.list("enable-admission-plugins"))
@@ -46,13 +49,13 @@ extension KubernetesOptions {
   ]
 
   private static func configuredAdmission(_ values: FlagValues) throws(FlagError)
-    -> AdmissionSettings
+    -> AdmissionConfiguration
   {
     let flag = "admission-control-config-file"
     let path = values.text(flag)
-    if path.isEmpty { return AdmissionSettings() }
+    if path.isEmpty { return AdmissionConfiguration() }
     return try ConfigurationFile.parse(path, flag: flag) { text in
-      try AdmissionSettings(configuration: text) { file in
+      try AdmissionConfiguration(text) { file in
         try ConfigurationFile.bytes(
           of: ConfigurationFile.path(String(file), besides: path), flag: flag)
       }

@@ -6,8 +6,10 @@ internal import KeelsonKubernetesAuthentication
 internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
 internal import KeelsonURLs
+internal import KeelsonAdmission
+internal import KeelsonKubernetesWebhooks
 
-/// Parses the flags and the kubeconfigs of the token and authorization webhooks.
+/// Parses the flags and the kubeconfigs of the token, authorization and admission webhooks.
 struct WebhookFlags {
   private let flag: String
   private let path: String
@@ -85,12 +87,66 @@ struct WebhookFlags {
     return options
   }
 
-  private func read() throws(FlagError) -> ReviewWebhookOptions {
+  /// Reads the credentials for admission webhooks.
+  static func credentials(in configuration: AdmissionConfiguration) throws(FlagError)
+    -> AdmissionCredentials
+  {
+    func read(_ plugin: AdmissionPluginName) throws(FlagError) -> WebhookCredentials? {
+      guard let path = configuration.webhookKubeconfigs[plugin] else { return nil }
+      return try WebhookFlags(flag: "admission-control-config-file", path: String(path)).users()
+    }
+
+    var credentials = AdmissionCredentials()
+    credentials.mutating = try read(.mutatingAdmissionWebhook)
+    credentials.validating = try read(.validatingAdmissionWebhook)
+    return credentials
+  }
+
+  private func document() throws(FlagError) -> Value {
     var reader = DocumentReader(try ConfigurationFile.bytes(of: path, flag: flag))
-    let root: Value
-    do { root = try reader.next()?.value ?? .emptyObject } catch {
+    do { return try reader.next()?.value ?? .emptyObject } catch {
       throw failure("\(error.position): \(error.message)")
     }
+  }
+
+  private func users() throws(FlagError) -> WebhookCredentials {
+    let root = try document()
+    var users: [ByteString: WebhookCredentials.User] = [:]
+    for entry in root.list("users") {
+      let fields = entry["user"] ?? .emptyObject
+      try refuseUnsupportedFields(in: fields)
+      let user = try user(fields)
+      // A key that does not fit is reported now, and not by each call.
+      do throws(TransportError) {
+        _ = try user.chain.map { chain throws(TransportError) in
+          try ServerTrust(authorities: chain, identity: (chain, user.key))
+        }
+      } catch { throw failure("user \(entry.string("name")): \(error.message)") }
+      users[entry.string("name")] = user
+    }
+
+    let context = root.list("contexts").first { $0["name"] == root["current-context"] }
+    return WebhookCredentials(users: users, currentUser: context?[path: "context", "user"]?.string)
+  }
+
+  private func refuseUnsupportedFields(in entry: Value) throws(FlagError) {
+    for field in ["exec", "auth-provider", "username", "as", "proxy-url"]
+    where entry[ByteString(field)]?.isNull == false {
+      throw failure("\(field) is not supported")
+    }
+  }
+
+  private func user(_ entry: Value) throws(FlagError) -> WebhookCredentials.User {
+    let written = try data("tokenFile", in: entry) ?? Bytes(entry.string("token").utf8)
+    let token = written.filter { $0 > UInt8(ascii: " ") }
+    return WebhookCredentials.User(
+      token: token.isEmpty ? nil : ByteString(decoding: token),
+      chain: try data("client-certificate", in: entry), key: try data("client-key", in: entry) ?? []
+    )
+  }
+
+  private func read() throws(FlagError) -> ReviewWebhookOptions {
+    let root = try document()
     func entry(_ kind: String, _ name: String) -> Value {
       root.list("\(kind)s").first { $0.string("name") == ByteString(name) }?[ByteString(kind)]
         ?? .emptyObject
@@ -100,10 +156,8 @@ struct WebhookFlags {
       entry("cluster", String(context.string("cluster"))),
       entry("user", String(context.string("user")))
     )
-    for field in ["exec", "auth-provider", "username", "as", "proxy-url"]
-    where (user[ByteString(field)] ?? cluster[ByteString(field)])?.isNull == false {
-      throw failure("\(field) is not supported")
-    }
+    try refuseUnsupportedFields(in: user)
+    try refuseUnsupportedFields(in: cluster)
     guard let server = HTTPAddress(String(cluster.string("server"))) else {
       throw failure("the server of the current context is no http or https URL")
     }
@@ -119,17 +173,12 @@ struct WebhookFlags {
       return ReviewWebhookOptions(request, to: server.endpoint, trust: nil)
     }
 
-    let token = (try data("tokenFile", in: user) ?? Bytes(user.string("token").utf8)).filter {
-      $0 > UInt8(ascii: " ")
-    }
-    if !token.isEmpty {
-      request.headers.append("authorization", "Bearer " + ByteString(decoding: token))
-    }
-    let (chain, key) = try (data("client-certificate", in: user), data("client-key", in: user))
+    let credentials = try self.user(user)
+    if let token = credentials.token { request.headers.append("authorization", "Bearer " + token) }
     let authorities = try data("certificate-authority", in: cluster) ?? []
     do throws(TransportError) {
       let trust = try ServerTrust(
-        authorities: authorities, identity: chain.map { ($0, key ?? []) },
+        authorities: authorities, identity: credentials.chain.map { ($0, credentials.key) },
         verifies: cluster["insecure-skip-tls-verify"] != true)
       return ReviewWebhookOptions(request, to: server.endpoint, trust: trust)
     } catch { throw failure(error.message) }

@@ -213,6 +213,7 @@ final class KubernetesServer: Sendable {
       return !state.isStopped
     }
     guard isWanted else { return }
+    new.delayReadiness()
     if settings.manifests != nil { ManifestSync.delayReadiness(of: new) }
 
     // Test harnesses take the first response for readiness, so the default objects must exist by then.

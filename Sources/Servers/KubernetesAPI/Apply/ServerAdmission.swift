@@ -64,8 +64,9 @@ struct ServerAdmission: WriteAdmission {
       } catch { throw .unavailable(error.message) }
       if request.needsKinds { request.kinds = kinds(adding: request.kinds) }
     }
-    if chargesEachObject {
+    if chargesEachObject || !context.options.admission.limitedResources.isEmpty {
       records.quotas = try quotas(for: request, exists: records.current != nil)
+      records.quotas?.areCharged = chargesEachObject
     }
   }
 

@@ -67,7 +67,10 @@ final class AuditedRequest: @unchecked Sendable {
       peer: ByteString(request.peer.remoteAddress))
   }
 
-  func impersonate(_ user: UserInfo) { record?.impersonated = user }
+  func impersonate(_ grant: Impersonation.Grant) {
+    record?.impersonated = grant.user
+    record?.impersonationConstraint = grant.constraint
+  }
 
   /// Records the authorization decision and its reason.
   func recordDecision(
@@ -83,12 +86,17 @@ final class AuditedRequest: @unchecked Sendable {
 
   func recordAuthorizationFailure() { record?.setAuthorizationFailure() }
 
+  func recordDeniedImpersonation() { record?.setImpersonationDenied() }
+
   /// Records the object in the request body.
   func note(_ object: Value) { record?.setRequestObject(object) }
 
   /// Collects the audit annotations of admission policies and webhooks. Nil if the request is not audited.
   var annotations: AuditAnnotations? {
-    if record != nil, record?.annotations == nil { record?.annotations = AuditAnnotations() }
+    if record != nil, record?.annotations == nil {
+      let annotations = AuditAnnotations(includesPatches: logsRequest)
+      record?.annotations = annotations
+    }
     return record?.annotations
   }
 
@@ -135,9 +143,18 @@ final class AuditedRequest: @unchecked Sendable {
     record?.setError(error)
   }
 
-  /// Records the status code, and emits `ResponseStarted` for a long-running request.
-  func recordResponse(_ code: Int) {
+  /// Records the status code, and emits `ResponseStarted` for a long-running request. In blocking mode, the last event of
+  /// another request is written now, so that a client that has its response finds it in the log.
+  func recordResponse(_ code: Int, isComplete: Bool) {
     record?.setStatusCode(code)
-    if isAuthenticated, let record, record.isLongRunning { log.add(record, .responseStarted) }
+    guard isAuthenticated, let last = record else { return }
+
+    if last.isLongRunning {
+      log.add(last, .responseStarted)
+    } else if isComplete, log.isBlocking, last.logs(.responseComplete) {
+      // The request has had its effect, so it cannot be rejected any more. The log counts a lost event.
+      _ = log.addAhead(last, .responseComplete)
+      record = nil
+    }
   }
 }

@@ -42,6 +42,10 @@ extension KubernetesCall {
 
   var bypassesAuthorization: Bool { identity.isBypassed }
 
+  /// Whether the health checks and the version are served without authorization. Probes send no credentials, and RBAC
+  /// grants these paths to all users by default. Without RBAC, the other authorizers decide about a user.
+  var mayGetPublicPaths: Bool { identity.sender.isAnonymous || context.access.usesRBAC }
+
   var authorizer: any Authorizer { webhookAuthorizer ?? context.access.authorizer }
 
   /// Runs the request again if it has lacked decisions of the authorization webhook.
@@ -72,10 +76,13 @@ extension KubernetesCall {
     if identity.isBypassed, audit == nil { return }
     let attributes = attributes()
     do throws(APIError) { try enforce(attributes) } catch {
-      if error.code == 403 {
+      let hasRequester = identity.impersonation == nil || authorization.impersonated != nil
+      if error.code != 403 {
+        audit?.recordAuthorizationFailure()
+      } else if hasRequester {
         audit?.recordDecision(false, attributes, for: requester, by: authorizer)
       } else {
-        audit?.recordAuthorizationFailure()
+        audit?.recordDeniedImpersonation()
       }
       throw error
     }
@@ -103,23 +110,24 @@ extension KubernetesCall {
       return ObjectAuthorizer(authorizer: AlwaysAllowAuthorizer(), sender: sender)
     }
     let (whole, impersonation) = (AuthorizationAttributes(attributes), identity.impersonation)
-    authorization.impersonated = try impersonation?.requester(
-      for: whole, from: sender, authorizer)
-    if impersonation != nil { audit?.impersonate(requester) }
+    try impersonate(for: whole)
     if requester.isAnonymous { throw whole.forbidden(for: requester.name) }
 
     return ObjectAuthorizer(authorizer: authorizer, sender: sender, impersonation: impersonation)
   }
 
-  private func enforce(_ attributes: AuthorizationAttributes) throws(APIError) {
+  /// Throws unless the authenticated user may act as the one that the request names, if any.
+  private func impersonate(for attributes: AuthorizationAttributes) throws(APIError) {
+    guard let impersonation = identity.impersonation else { return }
     authorization.impersonated = nil
+    let grant = try impersonation.grant(for: attributes, from: sender, authorizer)
+    authorization.impersonated = grant.user
+    audit?.impersonate(grant)
+  }
+
+  private func enforce(_ attributes: AuthorizationAttributes) throws(APIError) {
     if identity.isBypassed { return }
-    if let impersonation = identity.impersonation {
-      // Throws unless RBAC lets the authenticated user impersonate this user.
-      authorization.impersonated = try impersonation.requester(
-        for: attributes, from: sender, authorizer)
-      audit?.impersonate(requester)
-    }
+    try impersonate(for: attributes)
     // By default, anonymous users may not access resources, regardless of their RBAC bindings.
     if requester.isAnonymous, attributes.path == nil,
       !context.access.authenticator.authorizesAnonymous

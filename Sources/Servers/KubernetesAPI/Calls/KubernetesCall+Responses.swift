@@ -73,8 +73,10 @@ extension KubernetesCall {
     var headers = type == ObjectEncoding.json.mediaType ? Self.jsonHeaders : Self.headers(type)
     let deprecation = target?.deprecation
     let isFiltered = authorization.visibility?.isFiltered == true
-    if deprecation == nil, warnings.isEmpty, !isFiltered { return headers }
-    let all = (deprecation.map { [$0] } ?? []) + warnings + (isFiltered ? [Visibility.warning] : [])
+    if deprecation == nil, warnings.isEmpty, self.warnings.isEmpty, !isFiltered { return headers }
+    let all =
+      (deprecation.map { [$0] } ?? []) + self.warnings + warnings
+      + (isFiltered ? [Visibility.warning] : [])
     for warning in WarningHeaders.texts(of: all) {
       headers.append("warning", "299 - \(Self.quoted(warning))")
     }

@@ -60,6 +60,6 @@ extension KubernetesCall {
   var threads: ObjectTransaction.Threads {
     ObjectTransaction.Threads(
       execute: { [responder] in responder.execute($0) }, read: { self.submit($0) },
-      client: responder)
+      client: responder, query: query)
   }
 }

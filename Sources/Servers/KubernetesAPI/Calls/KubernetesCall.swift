@@ -30,6 +30,8 @@ final class KubernetesCall: @unchecked Sendable {
   private(set) var results = StageResults()
   /// The gzip stream that a watch's initial events began, which its changes continue.
   var eventCompression: GzipStream?
+  /// The warnings that any response gets: about the credential, or the objects of a collection that are deleted so far.
+  var warnings: [ByteString] = []
   private(set) var rerunCount = 0
   let arrival: MonotonicTime
   /// Whether the response has not started yet.
@@ -76,12 +78,16 @@ final class KubernetesCall: @unchecked Sendable {
 
   deinit { endInFlight() }
 
+  private static let generatedTokenWarning: ByteString =
+    "Use tokens from the TokenRequest API or manually created secret-based tokens instead of auto-generated secret-based tokens."
+
   /// Keeps the result of a stage for the later stages and the handlers.
   @inline(__always)
   func record(_ outcome: StageOutcome) {
     switch outcome {
     case .authenticated(let sender):
       identity = RequestIdentity(sender: sender, isBypassed: sender.isAdministrator)
+      if sender.hasGeneratedToken { warnings = [Self.generatedTokenWarning] }
     case .impersonating(let other): (identity.impersonation, identity.isBypassed) = (other, false)
     case .selected(let kinds): results.served = kinds
     case .resolved(let target): results.target = target

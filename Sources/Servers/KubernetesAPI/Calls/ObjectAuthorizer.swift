@@ -22,6 +22,6 @@ struct ObjectAuthorizer: Sendable {
 
   /// Impersonation can be limited to some verbs and resources.
   private func user(for request: AuthorizationAttributes) throws(APIError) -> UserInfo {
-    try impersonation?.requester(for: request, from: sender, authorizer) ?? sender
+    try impersonation?.grant(for: request, from: sender, authorizer).user ?? sender
   }
 }

@@ -30,6 +30,8 @@ final class AccessContext: Sendable {
   /// RBAC and the Node authorizer. Requests use their own `authorizer`, which adds the webhook.
   let authorizer: any Authorizer
   let webhookChain: WebhookChain?
+  /// Whether RBAC is among the authorizers.
+  let usesRBAC: Bool
   let policyAuthorizer: PolicyAuthorizer
 
   init(
@@ -45,6 +47,8 @@ final class AccessContext: Sendable {
       authorization == .administrators || authorization == .everyone
       ? nil : keyAuthorizer?.roles ?? StoredRBACIndex(store, member.watches)
     self.roles = roles
+    let isInChain = options.authorizers.contains { if case .rbac = $0 { true } else { false } }
+    usesRBAC = roles != nil && (options.authorizers.isEmpty || isInChain)
     nodes = roles.map { _ in StoredNodeIndex(store, member.watches) }
     if let roles, let nodes {
       authorizer = NodeAuthorizer(roles, nodes)

@@ -1,3 +1,4 @@
+internal import KeelsonAPIMachinery
 internal import KeelsonEncryption
 internal import KeelsonKubernetesAuthentication
 internal import KeelsonKubernetesCaches
@@ -8,6 +9,7 @@ internal import KeelsonPrimitives
 internal import KeelsonProxy
 internal import KeelsonRegistry
 internal import Synchronization
+internal import KeelsonRequests
 
 /// The state of the Kubernetes API. The pipeline passes each handler the part that it uses.
 final class KubernetesContext: Sendable {
@@ -30,8 +32,12 @@ final class KubernetesContext: Sendable {
   let aggregator: Aggregator?
   let applies = ApplyQueue()
   let serverAddress: ByteString
+  /// When the API started, in seconds since 1970.
+  let startSeconds = RequestStamp.now.seconds
   /// Whether the store is new to `--manifests-dir`, which has neither been applied nor failed yet.
   let awaitsManifests = Atomic<Bool>(false)
+  /// Whether this member may still have to create the default namespaces and roles.
+  let awaitsDefaultObjects = Atomic<Bool>(false)
   /// How far `--manifests-dir` is applied, in words that quote no manifest. Nil without that flag.
   let manifestsSummary = Mutex<ByteString?>(nil)
 
@@ -78,5 +84,11 @@ final class KubernetesContext: Sendable {
     writes = WriteContext(
       member, store, kinds, access, reads.selectorIndexes, options, metrics, defaults)
     monitoring = Monitoring(member, metrics, auditLog, slowRequests)
+  }
+
+  /// The checks of `/readyz` that fail until a step of the start is done.
+  var pendingStartupChecks: [ByteString] {
+    (awaitsDefaultObjects.load(ordering: .acquiring) ? ["default-objects"] : [])
+      + (awaitsManifests.load(ordering: .acquiring) ? ["manifests"] : [])
   }
 }

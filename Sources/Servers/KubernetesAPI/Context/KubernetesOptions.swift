@@ -6,6 +6,7 @@ package import KeelsonDocuments
 public import KeelsonPrimitives
 package import KeelsonProxy
 public import KeelsonRegistry
+package import KeelsonKubernetesWebhooks
 
 /// The settings that kube-apiserver has flags for, other than those of authentication.
 public struct KubernetesOptions: Sendable {
@@ -13,6 +14,7 @@ public struct KubernetesOptions: Sendable {
   public var runtimeConfig = RuntimeConfig()
   public var serviceRanges = ServiceRanges.Flags()
   package var proxy = ProxyOptions()
+  package var webhookCredentials = AdmissionCredentials()
   var callsConversionWebhooks = true
   /// This member's endpoint in the `kubernetes` Service; nil if other machines cannot reach it.
   public var endpoint: ServerRecord?

@@ -25,6 +25,7 @@ final class WriteContext: Sendable {
   let quotas: QuotaIndex
   let admissionRecords: AdmissionRecordCache
   let webhooks: WebhookClient
+  let podSecurityMetrics: PodSecurityMetrics
   let objects = ObjectCache()
   let unchangedApplies = UnchangedApplies()
   /// Whether the ResourceQuota controller is enabled and started on this member.
@@ -52,7 +53,9 @@ final class WriteContext: Sendable {
     policies = AdmissionPolicyCache(store, options.admission)
     quotas = QuotaIndex(member.store)
     admissionRecords = AdmissionRecordCache(store)
-    webhooks = WebhookClient(store, metrics.webhooks, readers)
+    webhooks = WebhookClient(
+      store, metrics.webhooks, readers, credentials: options.webhookCredentials)
+    podSecurityMetrics = metrics.podSecurity
   }
 
   /// The settings for a write. Any member must be able to update what another has stored, so

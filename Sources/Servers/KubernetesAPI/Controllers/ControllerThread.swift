@@ -103,11 +103,7 @@ final class ControllerThread: Sendable {
 
   private var isRunning: Bool { !isStopping.load(ordering: .acquiring) }
 
-  private var isPaused: Bool {
-    let key = ControllerPause.key
-    return context.member.store.get(key, in: 0..<key.count).record.map { $0.lease != .none }
-      ?? false
-  }
+  private var isPaused: Bool { context.isPausedForMigration }
 
   private func run(_ onReady: @escaping @Sendable () -> Void) {
     var onReady: (@Sendable () -> Void)? = onReady

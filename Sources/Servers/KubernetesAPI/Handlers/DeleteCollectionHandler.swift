@@ -39,9 +39,11 @@ final class DeleteCollectionHandler: @unchecked Sendable {
     let version = path.resource.version
     selector = try ListOptions(call.query, type, version: version).selector
     writer = ResponseEncoder(type, version: version, form: call.form)
-    options = try call.responder.withWorkBudget { () throws(APIError) in
+    var options = try call.responder.withWorkBudget { () throws(APIError) in
       try call.deletionOptions(call.writeOptions(.deleteCollection))
     }
+    options.isPartOfCollection = true
+    self.options = options
     if options.ignoresReadError {
       let error = FieldError.invalid(
         WriteOptions.ignoreReadError, true,
@@ -101,15 +103,22 @@ final class DeleteCollectionHandler: @unchecked Sendable {
     }
     next += 1
     call.rejectingErrors { () throws(APIError) in
-      let write = try WriteRequest(
+      var write = try WriteRequest(
         .delete, type: type, version: path.resource.version, namespace: object.namespace,
         name: object.name, body: nil, options: options, kinds: call.kinds, at: .now)
+      call.prepareAdmission(of: &write)
+
       ObjectTransaction(
         write, of: type, definedBy: call.target?.crd, in: context, on: call.threads,
         noting: call.times
       ).run { outcome in
-        // An object that is already gone counts as deleted.
-        if case .failure(let error) = outcome, error.code != 404 { return self.call.reject(error) }
+        switch outcome {
+        case .success(let done):
+          self.call.warnings = WarningHeaders.texts(of: self.call.warnings + done.plan.warnings)
+        case .failure(let error):
+          // An object that is already gone counts as deleted.
+          if error.code != 404 { return self.call.reject(error) }
+        }
         self.call.responder.execute { self.deleteNext() }
       }
     }

@@ -7,6 +7,8 @@ internal import KeelsonKubernetesRuntime
 internal import KeelsonPrimitives
 internal import KeelsonRequests
 internal import Synchronization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
 
 /// `/healthz`, `/livez` and `/readyz`, their individual checks, and the metrics.
 enum HealthEndpoints {
@@ -19,7 +21,8 @@ enum HealthEndpoints {
     guard let page = parts.first, ["healthz", "livez", "readyz"].contains(page) else {
       return false
     }
-    if !isAuthorized, parts.count > 1 || call.request.method != "GET" { return false }
+    let isPublic = parts.count == 1 && call.request.method == "GET" && call.mayGetPublicPaths
+    if !isAuthorized, !isPublic { return false }
     // Unlike in kube-apiserver, /livez does not check the store, because a restart does not restore a quorum.
     var checks = ["ping", "log"]
     if page != "livez" { checks.append("etcd") }
@@ -28,8 +31,8 @@ enum HealthEndpoints {
     if page == "readyz", encryption.path != nil || encryption.mismatch != nil {
       checks.append("encryption")
     }
-    let awaitsManifests = call.context.awaitsManifests.load(ordering: .acquiring)
-    if page == "readyz", awaitsManifests { checks.append("manifests") }
+    let pending = page == "readyz" ? call.context.pendingStartupChecks : []
+    checks += pending
     var excluded = Set(call.query.all.lazy.filter { $0.name == "exclude" }.map(\.value))
     let isSingle = parts.count == 2
     if isSingle {
@@ -43,7 +46,7 @@ enum HealthEndpoints {
       var failed = storeFailure == nil ? [] : storeChecks
       if call.context.options.isShuttingDown() { failed.insert("shutdown") }
       if encryption.mismatch != nil { failed.insert("encryption") }
-      if awaitsManifests { failed.insert("manifests") }
+      failed.formUnion(pending)
       failed = failed.intersection(checks).subtracting(excluded)
       for name in checks where !excluded.contains(name) {
         call.context.monitoring.healthChecks.note(name, of: page, isHealthy: !failed.contains(name))
@@ -81,6 +84,25 @@ enum HealthEndpoints {
         ? call.context.options.exposition() : call.context.monitoring.healthChecks.exposition
       call.respond(200, Bytes(text.utf8), contentType: "text/plain; version=0.0.4; charset=utf-8")
     }
+    return true
+  }
+
+  /// Serves `/statusz`, a page for people, to an authorized client. Returns false for other requests.
+  static func serveStatus(_ call: KubernetesCall) -> Bool {
+    guard call.request.method == "GET", call.request.path == "/statusz" else { return false }
+    let started = call.context.startSeconds
+    let minutes = max(0, RequestStamp.now.seconds - started) / 60
+    let text: ByteString = """
+      apiserver statusz
+      This page is for people, and its format can change.
+
+      Started: \(Timestamp.text(started))
+      Up: \(minutes / 60) hr \(minutes % 60) min
+      Binary version: \(Schema.release)+keelson
+      Paths: /healthz /livez /metrics /readyz /version
+
+      """
+    call.respond(200, Bytes(text.utf8), contentType: "text/plain; charset=utf-8")
     return true
   }
 

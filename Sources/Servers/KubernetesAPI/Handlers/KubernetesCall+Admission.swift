@@ -33,8 +33,7 @@ extension KubernetesCall {
       name: path.name ?? "", subresource: path.subresource, body: object, options: options,
       kinds: kinds, at: .now)
     write.prepare = prepare
-    write.auditAnnotations = audit?.annotations
-    if !requester.isAdministrator { write.authorizer = authorizer }
+    prepareAdmission(of: &write)
 
     let transaction = ObjectTransaction(
       write, of: type, isLong: request.body.count > SizeThreshold.inlineWrite, in: context.writes,

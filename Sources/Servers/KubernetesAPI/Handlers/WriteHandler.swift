@@ -71,8 +71,7 @@ struct WriteHandler {
       at: .now)
     write.encodedBody = encodedBody
     write.keepRawExtensions(of: request.body)
-    if !call.requester.isAdministrator { write.authorizer = call.authorizer }
-    write.auditAnnotations = call.audit?.annotations
+    call.prepareAdmission(of: &write)
     write.unchangedApplies = context.unchangedApplies
     transaction = ObjectTransaction(
       write, of: type, definedBy: call.target?.crd,
@@ -130,6 +129,12 @@ extension WritePlan {
 }
 
 extension KubernetesCall {
+  /// Lets admission check what the user may do, and annotate the request's audit event.
+  func prepareAdmission(of write: inout WriteRequest) {
+    if !requester.isAdministrator { write.authorizer = authorizer }
+    write.auditAnnotations = audit?.annotations
+  }
+
   func writeOptions(_ verb: Verb) throws(APIError) -> WriteOptions {
     let kind =
       switch verb {

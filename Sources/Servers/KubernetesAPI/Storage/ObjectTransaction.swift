@@ -13,6 +13,8 @@ internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonReplicaCore
 internal import KeelsonSerialization
+internal import KeelsonRequests
+internal import KeelsonKubernetesMetrics
 
 /// Drives a `WriteMachine` in a member, without blocking the thread that starts the write.
 ///
@@ -28,7 +30,13 @@ final class ObjectTransaction: @unchecked Sendable {
     var read: @Sendable (@escaping @Sendable () -> Void) -> Bool
     /// Nil for a write of the server's own.
     var client: HTTPResponder?
+    /// The client's query, which may limit the time for webhooks.
+    var query: QueryParameters?
   }
+
+  /// A premature write waits about as long as in kube-apiserver.
+  private static let pausesMax = 10
+  private static let pauseSeconds = 0.15
 
   private let context: WriteContext
   private let type: ResourceType
@@ -42,7 +50,7 @@ final class ObjectTransaction: @unchecked Sendable {
   private var needsReader: Bool
   /// Whether admission has begun on a reader thread, and has not left it.
   private var isOnReader = false
-  private lazy var webhooks = WebhookSession(context.webhooks)
+  private lazy var webhooks = WebhookSession(context.webhooks, timeout: threads.query?.timeout)
   /// When the write first waited for a lock, or had a conflict.
   private lazy var waitingSince = ContinuousClock.now
 
@@ -52,6 +60,7 @@ final class ObjectTransaction: @unchecked Sendable {
   private var admitted: WriteMachine.Effect?
   private var isCommitting = false
   private var replacesIncompleteRecord = false
+  private var pauseCount = 0
   /// The result, once `commit` has resumed.
   private(set) var outcome = Outcome.failure(.requestTimeout)
 
@@ -69,6 +78,7 @@ final class ObjectTransaction: @unchecked Sendable {
   ) {
     machine = WriteMachine(write, transactionBytes: context.member.configuration.commandBytes)
     machine.request.settings = context.admissionSettings
+    machine.request.podSecurityTally = PodSecurityTally(for: type)
     machine.request.readDefaults = context.readDefaults
     machine.request.read = { [objects = context.objects] in objects.object(of: $0) }
     let needsLookUp = write.needsLookUp
@@ -137,12 +147,27 @@ final class ObjectTransaction: @unchecked Sendable {
       resume.take()?()
     case .finish(.success(let completion)) where completion.plan.dryRunValue != nil:
       endDryRun(completion)
+    case .finish(.failure(let error)) where error.isPremature: retryLater(or: error)
     case .finish(let outcome): end(outcome)
+    }
+  }
+
+  /// Gives a controller a moment to create what a client's write lacks.
+  private func retryLater(or error: APIError) {
+    guard let client = threads.client, pauseCount < Self.pausesMax else {
+      return end(.failure(error))
+    }
+    pauseCount += 1
+    releaseLocks()
+    isOnReader = false
+    client.perform {
+      client.schedule(afterSeconds: Self.pauseSeconds) { self.perform(self.machine.start()) }
     }
   }
 
   private func end(_ outcome: Outcome) {
     releaseLocks()
+    if let tally = machine.request.podSecurityTally { context.podSecurityMetrics.note(tally) }
     self.outcome = outcome
     resume.take()?()
   }

@@ -148,8 +148,9 @@ struct EscalationTests {
       _ sender: ByteString, _ verb: ByteString, _ headers: [(name: ByteString, value: ByteString)]
     ) -> Result<UserInfo?, APIError> {
       Result { () throws(APIError) in
-        try Impersonation(headers)?.requester(
-          for: AuthorizationAttributes(verb, "pods"), from: UserInfo(sender, groups: []), roles)
+        try Impersonation(headers)?.grant(
+          for: AuthorizationAttributes(verb, "pods"), from: UserInfo(sender, groups: []), roles
+        ).user
       }
     }
     let jane = (name: "impersonate-user", value: "jane")

@@ -33,8 +33,9 @@ struct NodeImpersonationTests {
 
     let impersonation = try #require(
       try Impersonation([("impersonate-user", "system:node:\(node)")]))
-    let requester = try? impersonation.requester(
-      for: AuthorizationAttributes(verb, "pods"), from: user, roles)
+    let requester = try? impersonation.grant(
+      for: AuthorizationAttributes(verb, "pods"), from: user, roles
+    ).user
     #expect(requester?.node == (isAllowed ? node : nil))
   }
 }
