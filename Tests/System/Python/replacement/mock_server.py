@@ -30,6 +30,10 @@ class MockServer(http.server.ThreadingHTTPServer):
         case.addCleanup(self.server_close)
         case.addCleanup(self.shutdown)
 
+    def require_client_certificate(self, authority):
+        self.socket.context.load_verify_locations(authority.certificate)
+        self.socket.context.verify_mode = ssl.CERT_REQUIRED
+
 
 class MockProxy(socketserver.ThreadingTCPServer):
     """An HTTP proxy that leads every tunnel to one mock server. `requests` holds the request lines."""
