@@ -41,7 +41,7 @@ struct KubernetesDialectTests {
     "expressions that compile, but that a new policy must not have",
     arguments: [
       "math.abs(1) == 1", "cel.bind(x, true, x)", "[dyn(1), 2] == []", "int('a') == 1",
-      "dyn([])[dyn(null)] == 1",
+      "dyn([])[dyn(null)] == 1", "{1: 'a'}[1u] == 'a'",
     ])
   func restrictions(source: ByteString) throws {
     _ = try Expression(source)

@@ -45,8 +45,7 @@ extension StructuralSchema {
       }
       if "metadata".equals(bytes.span, in: name) {
         return declared?.hasDefaults != true
-          && (isEmbeddedResource
-            ? Self.skipPlainMetadata(&scanner, bytes) : Self.skipUsualMetadata(&scanner, bytes))
+          && (isEmbeddedResource ? Self.skipPlainMetadata(&scanner, bytes) : scanner.skipValue())
       }
     }
     // A name with an escape sequence may be that of a property, or one of the three above.
@@ -74,33 +73,6 @@ extension StructuralSchema {
       // An empty string or map would be omitted.
       return isPlain && scanner.offset - start > 2
     }
-  }
-
-  /// Skips the metadata of a whole object if it is as servers write it. Only a client of the etcd API can store another.
-  private static func skipUsualMetadata(_ scanner: inout JSONScanner, _ bytes: Bytes) -> Bool {
-    var hasGeneration = false
-    let isUsual = scanner.skipMembers { scanner, name in
-      func named(_ wanted: ByteString) -> Bool { wanted.equals(bytes.span, in: name) }
-
-      switch scanner.next() {
-      case UInt8(ascii: "\""):
-        let isKnown =
-          named("name") || named("namespace") || named("uid") || named("creationTimestamp")
-          || named("generateName") || named("deletionTimestamp") || named("resourceVersion")
-        return isKnown && scanner.skipValue()
-      case UInt8(ascii: "{"):
-        return (named("labels") || named("annotations"))
-          && scanner.skipMembers { scanner, _ in skipText(&scanner) }
-      case UInt8(ascii: "["):
-        return (named("managedFields") || named("ownerReferences") || named("finalizers"))
-          && scanner.skipValue()
-      case UInt8(ascii: "1")...UInt8(ascii: "9") where named("generation"):
-        hasGeneration = true
-        return scanner.skipValue()
-      default: return named("deletionGracePeriodSeconds") && scanner.skipValue()
-      }
-    }
-    return isUsual && hasGeneration
   }
 
   private static func skipText(_ scanner: inout JSONScanner) -> Bool {

@@ -50,11 +50,12 @@ extension Compiler {
   }
 
   mutating func selection(_ syntax: Syntax) -> Part {
-    guard case .select(let operand, let field, let isOptional) = syntax.kind else {
+    guard case .select(let operand, let name, let isOptional) = syntax.kind else {
       return failure("unexpected expression", at: syntax.offset)
     }
     let part = part(operand)
-    let type = fieldType(part.type, field, at: syntax.offset)
+    let type = fieldType(part.type, name, at: syntax.offset)
+    let field = key(name, of: part.type)
     let code = part.code
     let lookupCost = Frame.lookupCost(field)
     if isOptional {
@@ -76,14 +77,23 @@ extension Compiler {
     }
   }
 
-  mutating func presence(_ part: Part, _ field: ByteString, at offset: Int) -> Part {
-    _ = fieldType(part.type, field, at: offset)
+  mutating func presence(_ part: Part, _ name: ByteString, at offset: Int) -> Part {
+    _ = fieldType(part.type, name, at: offset)
+    let field = key(name, of: part.type)
     let code = part.code
     let lookupCost = Frame.lookupCost(field)
     return Part(.bool) { frame in
       try frame.traverse(lookupCost)
       return .bool(try Selection.optionalField(field, of: try code(&frame)) != nil)
     }
+  }
+
+  /// Turns `__namespace__` into `namespace`, which is also found in an input that has its type only at compile time.
+  private func key(_ name: ByteString, of type: ExpressionType) -> ByteString {
+    guard case .object(let object) = solver.shape(type), let field = object.fields[name],
+      FieldEscaping.reserved.contains(field.name)
+    else { return name }
+    return field.name
   }
 
   /// Returns the type of a field, and reports an error if the type has no such field.
@@ -118,7 +128,7 @@ extension Compiler {
       fits = solver.assign(index.type, to: .int)
       result = element
     case .map(let key, let value):
-      fits = solver.assign(index.type, to: key)
+      fits = solver.assign(index.type, to: key) || Self.areNumbers(solver, index.type, key)
       result = value
     case .dyn, .parameter: break
     default: fits = false
@@ -135,5 +145,12 @@ extension Compiler {
           ? .optional(Selection.optionalElement(key, of: value))
           : Selection.element(key, of: value))
     }
+  }
+
+  /// Whether all types are `int`, `uint` or `double`, which are interchangeable as keys in map lookups.
+  private static func areNumbers(
+    _ solver: TypeSolver, _ types: ExpressionType...
+  ) -> Bool {
+    types.allSatisfy { [.int, .uint, .double].contains(solver.shape($0)) }
   }
 }

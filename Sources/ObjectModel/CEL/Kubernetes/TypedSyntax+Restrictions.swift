@@ -30,6 +30,8 @@ extension TypedSyntax {
       case .call(let name, let target, let arguments):
         if name == "format" { isFormatArgument = true }
         if let error = callError(syntax, name, target, arguments) { errors.append(error) }
+      case .index(let operand, let index, _):
+        if let error = keyError(operand, index, at: syntax.offset) { errors.append(error) }
       case .list(let elements) where !isFormatArgument:
         errors += mixedTypes(elements.map { ($0.value, $0.isOptional) })
       case .map(let entries) where !isFormatArgument:
@@ -87,6 +89,20 @@ extension TypedSyntax {
       case .list(let elements)? = arguments.first?.kind
     else { return nil }
     return formatError(template, elements.map(\.value), at: call.offset)
+  }
+
+  /// Rejects a number as the key of a map that has another type of numbers.
+  private func keyError(_ map: Syntax, _ index: Syntax, at offset: Int) -> SyntaxError? {
+    var container = type(of: map)
+    if case .optional(let content) = container { container = content }
+    let numbers: [ExpressionType] = [.int, .uint, .double]
+    let given = type(of: index)
+    guard case .map(let key, _) = container, key != given, numbers.contains(key),
+      numbers.contains(given)
+    else { return nil }
+    return SyntaxError(
+      "found no matching overload for '_[_]' applied to '(\(container.description), \(given.description))'",
+      at: offset)
   }
 
   /// Evaluates a literal or its conversion, which kube-apiserver does before any request. Returns nil for anything else.

@@ -344,7 +344,8 @@ struct ObjectCodecTests {
         == #"{"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResourceDefinition","spec":{"#
         + #""conversion":{"strategy":"Webhook","webhook":{"clientConfig":{"url":"u"},"#
         + #""conversionReviewVersions":["v1"]}},"group":"harbour.example","#
-        + #""names":{"kind":"Buoy","plural":"buoys"},"versions":[{"additionalPrinterColumns":["#
+        + #""names":{"kind":"Buoy","plural":"buoys"},"preserveUnknownFields":true,"#
+        + #""versions":[{"additionalPrinterColumns":["#
         + #"{"jsonPath":".spec.light","name":"Light","type":"string"}],"name":"v1","#
         + #""schema":{"openAPIV3Schema":{"type":"object"}},"served":true,"storage":true,"#
         + #""subresources":{"status":{}}}]}}"#)

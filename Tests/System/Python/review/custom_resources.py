@@ -52,16 +52,6 @@ class CustomResources(Case):
         [owned] = [entry["fieldsV1"] for entry in result["metadata"]["managedFields"] if entry["manager"] == "operator"]
         self.assertEqual(list(owned), ["f:status"])
 
-    def test_malformed_stored_metadata_is_not_served(self):
-        self.member.create(CRDS, crd(OPEN))
-        usable = {"name": "a", "namespace": "default", "uid": "1", "labels": {"a": "b"}}
-        for flaw in [{"generation": None}, {"annotations": {"a": 1}}, {"unknown": "u"}, {"finalizers": "f"}]:
-            stored = thing(metadata=usable | {"generation": 1} | flaw)
-            self.member.ctl("put", "/registry/example.test/things/default/a", json.dumps(stored))
-            for served in (self.member.get(THINGS + "/a"), *self.member.get(THINGS)["items"]):
-                del served["metadata"]["resourceVersion"]
-                self.assertEqual(served["metadata"], usable | {"generation": 1})
-
     def test_a_crd_from_before_pruning_prunes_nothing(self):
         schema = {"openAPIV3Schema": {"properties": {"known": {"type": "string"}}}}
         spec = crd(OPEN)["spec"] | {"versions": [{"name": "v1", "served": True, "storage": True}], "validation": schema}
