@@ -30,12 +30,7 @@ public enum ImpliedObjects {
   }
 
   private static let defaultKeys = Set(
-    systemObjects.map(\.key) + SystemObjects.serviceKeys + BootstrapPolicy.items.map(\.key)
-      + ServiceAllocator.recordKeys
-      + [
-        ResourceType.configMaps.key(
-          namespace: "kube-system", name: "extension-apiserver-authentication")
-      ]
+    SystemObjects.orderedKeys + BootstrapPolicy.items.map(\.key) + ServiceAllocator.recordKeys
       + SystemObjects.namespaceNames.flatMap {
         [
           ResourceType.serviceAccounts.key(namespace: $0, name: "default"),

@@ -27,7 +27,7 @@ struct SystemObjects: ObjectController {
   private let keys = Set(orderedKeys)
 
   /// The keys of all system objects, in dependency order.
-  private static let orderedKeys =
+  static let orderedKeys =
     always.map(\.key) + [authenticationKey, tokenTrackingKey] + serviceKeys
 
   init(_ cluster: ClusterDescription) { self.cluster = cluster }

@@ -92,7 +92,7 @@ public struct KubernetesAPI: HTTPHandler {
 
   /// Starts the controllers, which run while this member is the leader. Call it once. It does nothing after
   /// `stopControllers`.
-  /// - Parameter onReady: called once, when the default objects exist or this member is not going to create them.
+  /// - Parameter onReady: called once, when the default objects exist, or this member is not going to create them soon.
   public func startControllers(
     _ selection: ControllerSelection, authorities: CABundle?,
     log: @escaping @Sendable (MemberNotice) -> Void,

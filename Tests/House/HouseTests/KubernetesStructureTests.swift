@@ -140,7 +140,7 @@ struct KubernetesStructureTests {
     "types outside the schema":
       "AuditRecord HPAConversion RetiredVersion ServiceAccountClaims StorageVersion WebhookCall WebhookVerdict",
     "configuration files":
-      "AdmissionSettings+Configuration AuditPolicy AuditRule AuthenticationConfiguration AuthorizationConfiguration AuthorizationWebhookRules EventRateLimit Kubeconfig",
+      "AdmissionConfiguration AuditPolicy AuditRule AuthenticationConfiguration AuthorizationConfiguration AuthorizationWebhookRules EventRateLimit Kubeconfig LimitedResource",
     "Keelson's own records": "IssuedCertificate ServerRecord StoredCA",
   ]
 

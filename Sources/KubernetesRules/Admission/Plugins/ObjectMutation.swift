@@ -54,8 +54,9 @@ public struct ObjectMutation {
     for webhook in admission.policies.webhooks(isMutating: true, request)
     where !isReinvocation || toReinvoke.contains(webhook.identity) {
       guard let dispatcher = admission.dispatcher,
-        let call = try webhook.call(about: request, in: namespace)
+        var call = try webhook.call(about: request, in: namespace)
       else { continue }
+      call.isReinvocation = isReinvocation
       for reply in try dispatcher.replies(to: [call]) {
         try apply(
           reply, WebhookAnnotator(webhook, isReinvocation: isReinvocation, in: admission), completed

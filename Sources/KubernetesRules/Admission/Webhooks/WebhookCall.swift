@@ -11,6 +11,7 @@ public struct WebhookCall: WebhookRequest {
   let matched: MatchedResource
   /// The UID that the response must echo.
   var uid = ""
+  var isReinvocation = false
 
   public var address: WebhookAddress { webhook.address }
 
@@ -23,7 +24,7 @@ public struct WebhookCall: WebhookRequest {
   /// Whether a reply to `other` is also valid for this call.
   func isSame(as other: WebhookCall) -> Bool {
     webhook.identity == other.webhook.identity && matched == other.matched
-      && request.operation == other.request.operation
+      && isReinvocation == other.isReinvocation && request.operation == other.request.operation
       && request.object == other.request.object && request.old == other.request.old
   }
 

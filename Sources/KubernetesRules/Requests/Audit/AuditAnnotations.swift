@@ -31,6 +31,12 @@ public final class AuditAnnotations: @unchecked Sendable {
 
   public func add(failure: Value) { failures.append(failure) }
 
+  /// Adds the annotations of one object in a collection. As in kube-apiserver, the first value of a name stays.
+  package func merge(_ other: AuditAnnotations) {
+    strings.merge(other.strings) { first, _ in first }
+    if failures.isEmpty { failures = other.failures }
+  }
+
   package var isEmpty: Bool { strings.isEmpty && failures.isEmpty }
 
   public func removeAll() { (strings, failures) = ([:], []) }

@@ -143,18 +143,19 @@ final class AuditedRequest: @unchecked Sendable {
     record?.setError(error)
   }
 
-  /// Records the status code, and emits `ResponseStarted` for a long-running request. In blocking mode, the last event of
-  /// another request is written now, so that a client that has its response finds it in the log.
+  /// Records the status code, and emits `ResponseStarted` for a long-running request. In blocking mode, the last events of
+  /// a response that is not streamed are written now, so that a client that has its response finds them in the log.
   func recordResponse(_ code: Int, isComplete: Bool) {
     record?.setStatusCode(code)
     guard isAuthenticated, let last = record else { return }
-
-    if last.isLongRunning {
-      log.add(last, .responseStarted)
-    } else if isComplete, log.isBlocking, last.logs(.responseComplete) {
-      // The request has had its effect, so it cannot be rejected any more. The log counts a lost event.
-      _ = log.addAhead(last, .responseComplete)
-      record = nil
+    guard isComplete, log.isBlocking else {
+      if last.isLongRunning { log.add(last, .responseStarted) }
+      return
     }
+
+    // The request has had its effect, so it cannot be rejected any more. The log counts a lost event.
+    if last.isLongRunning, last.logs(.responseStarted) { _ = log.addAhead(last, .responseStarted) }
+    if last.logs(.responseComplete) { _ = log.addAhead(last, .responseComplete) }
+    record = nil
   }
 }

@@ -49,6 +49,8 @@ final class ControllerThread: Sendable {
   private static let stableAfter = Duration.seconds(30)
   /// The number of reconcile steps after which a new cluster has its default objects.
   private static let firstSteps = 4
+  /// How long readiness waits for the first writes. A webhook can hold them up, and only a ready member lets users repair it.
+  private static let firstWritesTimeout = Duration.seconds(15)
 
   /// - Parameter cluster: the configuration that controllers cannot read from the store.
   init(
@@ -188,6 +190,7 @@ final class ControllerThread: Sendable {
     var due = 0 as Int64?
     while isRunning, mayLead, !isPaused, generation == first {
       drainQueue()
+      if clock.now() - startedAt > Self.firstWritesTimeout { signalReady() }
       var changed: [Bytes] = []
       if RequestStamp.currentSeconds != polledAt {
         polledAt = RequestStamp.currentSeconds

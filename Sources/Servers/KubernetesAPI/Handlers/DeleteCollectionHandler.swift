@@ -107,11 +107,17 @@ final class DeleteCollectionHandler: @unchecked Sendable {
         .delete, type: type, version: path.resource.version, namespace: object.namespace,
         name: object.name, body: nil, options: options, kinds: call.kinds, at: .now)
       call.prepareAdmission(of: &write)
+      // A write clears its annotations whenever it is planned, so each object has its own.
+      let annotations = write.auditAnnotations.map {
+        AuditAnnotations(includesPatches: $0.includesPatches)
+      }
+      write.auditAnnotations = annotations
 
       ObjectTransaction(
         write, of: type, definedBy: call.target?.crd, in: context, on: call.threads,
         noting: call.times
       ).run { outcome in
+        if let annotations { self.call.audit?.annotations?.merge(annotations) }
         switch outcome {
         case .success(let done):
           self.call.warnings = WarningHeaders.texts(of: self.call.warnings + done.plan.warnings)

@@ -209,7 +209,7 @@ struct ControllerFaultTests {
       }
     }
     try cluster.settle()
-    #expect(cluster.names(in: "configmaps").count == 3_007)
+    #expect(cluster.names(in: "configmaps").count == 3_008)
     let calls = cluster.calls
     try cluster.delete(owner, .foreground)
     try cluster.delete(namespace)

@@ -43,6 +43,13 @@ class AdmissionCase(Case):
         return f"--admission-control-config-file={path}"
 
 
+class BlockingAudit(AdmissionCase):
+    def test_a_refused_watch_is_logged_before_its_response(self):
+        member = self.start_audited()
+        response = self.call(member.client("ann"), "GET", MAPS + "?watch=1")
+        self.assertEqual(self.event(response)["responseStatus"]["code"], 403)
+
+
 class Policies(AdmissionCase):
     def add_policy(self, member, name, expression, actions):
         spec = {"matchConstraints": {"resourceRules": rules()}, "validations": [{"expression": expression, "message": name}]}
@@ -57,7 +64,7 @@ class Policies(AdmissionCase):
         member.grant("ann", rule("deletecollection", "configmaps"))
         member.grant("ann", rule("get", "secrets"))
         self.add_policy(member, "readers", "authorizer.group('').resource('secrets').check('get').allowed()", ["Deny"])
-        self.add_policy(member, "noted", "false", ["Warn", "Audit"])
+        self.add_policy(member, "noted", "oldObject.metadata.name != 'a'", ["Warn", "Audit"])
 
         response = self.call(member.client("ann"), "DELETE", MAPS)
 
@@ -72,6 +79,11 @@ class Policies(AdmissionCase):
         self.add_policy(member, "protection", "request.name != 'kept'", ["Deny"])
         self.assertEqual(member.status(MAPS, "DELETE"), 422)
         self.assertEqual(member.status(MAPS + "/kept"), 200)
+
+    def test_a_reserved_word_may_be_escaped(self):
+        member = Cluster(self)
+        self.add_policy(member, "escaped", "request.__namespace__ != 'default'", ["Deny"])
+        self.assertTrue(member.call("POST", MAPS, named("a"))[1]["message"].endswith("denied request: escaped"))
 
     def test_a_stored_expression_that_kubernetes_rejects_keeps_working(self):
         member = Cluster(self)
@@ -91,19 +103,25 @@ class Policies(AdmissionCase):
 class Webhooks(AdmissionCase):
     def setUp(self):
         super().setUp()
-        self.mock, self.seen = MockServer(self, self.respond), {}
+        self.seen, self.calls = {}, []
+        self.mock = MockServer(self, self.respond)
 
     def respond(self, path, headers, review):
-        self.seen[path], self.request = headers["Authorization"], review["request"]
+        self.seen[path] = headers["Authorization"]
+        self.request = review["request"]
         response = {"uid": review["request"]["uid"], "allowed": True}
         patches = {"/label": LABEL_PATCH, "/damage": [{"op": "remove", "path": "/metadata/managedFields/0/fieldsType"}]}
+        patches["/relabel"] = [LABEL_PATCH[0] | {"value": {"a": "c"}}]
+        self.calls.append(path)
         if path in patches:
             response |= {"patchType": "JSONPatch", "patch": base64.b64encode(json.dumps(patches[path]).encode()).decode()}
         if path == "/slow":
             time.sleep(3)
+        if path == "/stuck":
+            time.sleep(12)
         return 500 if path == "/broken" else 200, {"apiVersion": review["apiVersion"], "kind": review["kind"], "response": response}
 
-    def register(self, member, kind, *paths, resource="configmaps"):
+    def register(self, member, kind, *paths, resource="configmaps", **fields):
         webhooks = [
             {
                 "name": f"{path}.example.test",
@@ -112,6 +130,7 @@ class Webhooks(AdmissionCase):
                 "failurePolicy": "Ignore",
                 "rules": rules(resource),
                 "clientConfig": {"url": f"{self.mock.url}/{path}", "caBundle": base64.b64encode(self.mock.ca.read_bytes()).decode()},
+                **fields,
             }
             for path in paths
         ]
@@ -144,6 +163,23 @@ class Webhooks(AdmissionCase):
         self.register(member, "validating", "slow")
         self.assertEqual(member.status(MAPS + "?timeout=1s", "POST", named("a")), 504)
         self.assertEqual(member.status(MAPS + "/a"), 404)
+
+    def test_a_webhook_that_hangs_does_not_keep_a_member_from_getting_ready(self):
+        member = Cluster(self)
+        self.register(member, "validating", "stuck", resource="serviceaccounts")
+        for index in range(40):
+            member.create("/api/v1/namespaces", named(f"team-{index}"))
+
+        member.restart()
+
+        until(lambda: member.status("/readyz") == 200, "readiness")
+        self.assertLess(len(member.must("GET", "/api/v1/serviceaccounts")["items"]), 40)
+
+    def test_a_webhook_is_reinvoked_even_for_the_object_that_it_has_seen(self):
+        member = Cluster(self)
+        self.register(member, "mutating", "label", "relabel", resource="secrets", reinvocationPolicy="IfNeeded")
+        member.create(core("secrets"), named("a"))
+        self.assertEqual(self.calls, ["/label", "/relabel"] * 2)
 
     def test_a_webhook_recognizes_the_deletion_of_a_collection(self):
         member = Cluster(self)
