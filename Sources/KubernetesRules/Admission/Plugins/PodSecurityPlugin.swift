@@ -33,7 +33,8 @@ struct PodSecurityPlugin: AdmissionPlugin {
   {
     func count(_ mode: PodSecurityStandard.Mode, _ standard: PodSecurityStandard, isAllowed: Bool) {
       chain.podSecurityTally?.add(
-        .init(isAllowed: isAllowed, mode: mode, standard: standard), isCreate: isCreate, chain)
+        .init(isAllowed: isAllowed, mode: mode, standard: standard), isCreate: isCreate,
+        subresource: chain.subresource)
     }
 
     let isPod = chain.target.type.isA(.pods)
@@ -55,7 +56,7 @@ struct PodSecurityPlugin: AdmissionPlugin {
     ]
     if let exempt = subjects.first(where: { configuration.exempts($0.kind, $0.name) }) {
       chain.auditAnnotations?.add(PodSecurityStandard.prefix + "exempt", exempt.kind.rawValue)
-      chain.podSecurityTally?.add(nil, isCreate: isCreate, chain)
+      chain.podSecurityTally?.add(nil, isCreate: isCreate, subresource: chain.subresource)
       return []
     }
 

@@ -36,17 +36,18 @@ package final class PodSecurityTally: @unchecked Sendable {
   }
 
   package private(set) var entries: [Entry] = []
+  private let isPod: Bool
 
   /// Returns nil for a type that Pod Security does not judge.
   package init?(for type: ResourceType) {
     guard type.isA(.pods) || type.isA(.podTemplates) || type.strategy.traits.podTemplatePath != nil
     else { return nil }
+    isPod = type.isA(.pods)
   }
 
-  func add(_ evaluation: Evaluation?, isCreate: Bool, _ chain: AdmissionChain) {
+  func add(_ evaluation: Evaluation?, isCreate: Bool, subresource: ByteString?) {
     let entry = Entry(
-      evaluation: evaluation, isCreate: isCreate, isPod: chain.target.type.isA(.pods),
-      subresource: chain.subresource ?? "")
+      evaluation: evaluation, isCreate: isCreate, isPod: isPod, subresource: subresource ?? "")
     if !entries.contains(entry) { entries.append(entry) }
   }
 }
