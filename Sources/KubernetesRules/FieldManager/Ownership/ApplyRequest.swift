@@ -51,7 +51,9 @@ struct ApplyRequest {
     guard let former, !former.fields.isEmpty,
       let origin = try converted(merged, in: former.apiVersion)
     else { return merged }
-    let (all, applied) = (origin.fields, former.fields.includingNamedFields(origin.schema))
+    let all = origin.fields
+    // Other servers and releases have recorded fields that this write cannot change, and so cannot remove.
+    let applied = former.fields.subtractingWhole(resetFields).includingNamedFields(origin.schema)
     var rest = Versioned(
       object: TypedValue.removing(applied, from: origin.object, origin.schema),
       schema: origin.schema)

@@ -42,15 +42,67 @@ struct KnownDifference {
   var inSessions: [Place] = []
   var inUpdates: [Place] = []
   var examples: [Example] = []
+  /// The test that shows a difference which takes more than one request, with its file below `Tests`.
+  var test: (file: String, name: String)?
 
   /// The deliberate differences, worded as in docs/reference/kubernetes-api.md.
   static let deliberate = [
     KnownDifference(
-      what: "a new CustomResourceDefinition is established at once",
-      reason: "kube-apiserver leaves this to a controller, which does it a moment later",
+      what:
+        "a new CustomResourceDefinition is established at once, even with a placeholder in its `caBundle`",
+      reason: "a store for manifests has no controller that injects the bundle",
       inSessions: [
         Place("POST /apis/apiextensions.k8s.io/v1/customresourcedefinitions", "status")
       ]),
+    KnownDifference(
+      what: "CRDs are stored as `apiextensions.k8s.io/v1`, not as `v1beta1`",
+      reason: "kube-apiserver reads both",
+      test: ("System/Python/review/custom_resources.py", "test_a_crd_is_stored_as_v1")),
+    KnownDifference(
+      what:
+        "an update that keeps an invalid part of a custom resource [passes in more cases](custom-resources.md#validation)",
+      reason: "an object must always be able to lose its finalizers",
+      test: (
+        "System/Python/review/custom_resources.py",
+        "test_an_object_that_lacks_a_newly_required_field_can_lose_its_finalizer"
+      )),
+    KnownDifference(
+      what:
+        "a custom resource without finalizers can be deleted while [its conversion webhook](custom-resources.md#conversion) is down",
+      reason: "an uninstall that removes the webhook first would otherwise never finish",
+      test: (
+        "KubernetesRules/RegistryTests/Requests/ConversionTests+Writes.swift",
+        "deletions need no conversion, unless the object has to be presented"
+      )),
+    KnownDifference(
+      what: "in a `deletecollection`, the rules and expressions of policies see each object's name",
+      reason:
+        "in kube-apiserver the name is empty, which is a way around a policy that protects an object by name. Webhooks get the empty name from both servers",
+      test: (
+        "System/Python/review/admission.py",
+        "test_deleting_a_collection_is_no_way_around_a_protected_name"
+      )),
+    KnownDifference(
+      what:
+        "[the audit log](../audit.md) never has the bodies of requests and responses for Secrets and ConfigMaps",
+      reason: "a mistake in the policy then discloses no credentials",
+      test: ("System/Python/review/admission.py", "test_a_rule_for_bodies_logs_none_of_a_configmap")
+    ),
+    KnownDifference(
+      what: "webhooks are called over HTTP/1.1",
+      reason: "concurrent calls then spread over a Service's endpoints",
+      test: (
+        "System/Python/review/admission.py",
+        "test_a_webhook_that_prefers_http2_is_called_over_http1"
+      )),
+    KnownDifference(
+      what:
+        "CEL in configuration files may use `math`, `base64`, `cel.bind`, and lists that mix `dyn` with a type, such as `[claims.sub, 'a']`",
+      reason: "a file with which a member has started must not stop the next release",
+      test: (
+        "ObjectModel/CELTests/KubernetesDialectTests.swift",
+        "expressions that compile, but that a new policy must not have"
+      )),
     KnownDifference(
       what: "the service `kubernetes` is re-created at once when it is deleted",
       reason: "clients need it; kube-apiserver creates it again a moment later",
@@ -63,7 +115,8 @@ struct KnownDifference {
         Place("Job/template may not", "causes"),
       ]),
     KnownDifference(
-      what: "syntax errors in CEL expressions are worded differently",
+      what:
+        "errors in CEL expressions are worded differently, and `%e` formats a number as `1.5e+03`",
       reason: "Keelson has its own CEL compiler",
       examples: [
         Example(

@@ -142,6 +142,11 @@ struct ReplayTests {
     let known = KnownDifference.deliberate.map { "| \($0.what) | \($0.reason) |" }
     #expect(Set(rows.map(String.init)) == Set(known))
     for difference in KnownDifference.deliberate {
+      if let test = difference.test {
+        let path = "\(Programs.packageRoot)/Tests/\(test.file)"
+        #expect(try String(contentsOfFile: path, encoding: .utf8).contains(test.name))
+        continue
+      }
       let isHeld =
         !difference.inSessions.isEmpty || !difference.inUpdates.isEmpty
         || !difference.examples.isEmpty

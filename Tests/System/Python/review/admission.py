@@ -49,6 +49,12 @@ class BlockingAudit(AdmissionCase):
         response = self.call(member.client("ann"), "GET", MAPS + "?watch=1")
         self.assertEqual(self.event(response)["responseStatus"]["code"], 403)
 
+    def test_a_rule_for_bodies_logs_none_of_a_configmap(self):
+        member = self.start_audited()
+        event = self.event(self.call(member, "POST", MAPS, named("a", data={"k": "v"})))
+        self.assertEqual(event["level"], "Metadata")
+        self.assertNotIn("requestObject", event)
+
 
 class Policies(AdmissionCase):
     def add_policy(self, member, name, expression, actions):
@@ -180,6 +186,14 @@ class Webhooks(AdmissionCase):
         self.register(member, "mutating", "label", "relabel", resource="secrets", reinvocationPolicy="IfNeeded")
         member.create(core("secrets"), named("a"))
         self.assertEqual(self.calls, ["/label", "/relabel"] * 2)
+
+    def test_a_webhook_that_prefers_http2_is_called_over_http1(self):
+        # The mock speaks only HTTP/1.1, so a client that accepted this offer would not be understood.
+        self.mock.socket.context.set_alpn_protocols(["h2", "http/1.1"])
+        member = Cluster(self)
+        self.register(member, "validating", "plain", resource="secrets", failurePolicy="Fail")
+        member.create(core("secrets"), named("a"))
+        self.assertEqual(self.calls, ["/plain"])
 
     def test_a_webhook_recognizes_the_deletion_of_a_collection(self):
         member = Cluster(self)

@@ -52,6 +52,34 @@ class CustomResources(Case):
         [owned] = [entry["fieldsV1"] for entry in result["metadata"]["managedFields"] if entry["manager"] == "operator"]
         self.assertEqual(list(owned), ["f:status"])
 
+    def test_applying_a_status_removes_no_metadata_that_it_was_recorded_to_own(self):
+        self.member.create(CRDS, crd(OPEN))
+        fields = {"f:metadata": {"f:labels": {"f:a": {}}}, "f:status": {"f:ready": {}}}
+        entry = {"manager": "operator", "operation": "Apply", "subresource": "status", "apiVersion": "example.test/v1"}
+        metadata = {"name": "a", "namespace": "default", "uid": "1", "labels": {"a": "b"}}
+        metadata["managedFields"] = [entry | {"fieldsType": "FieldsV1", "fieldsV1": fields}]
+        self.member.ctl("put", "/registry/example.test/things/default/a", json.dumps(thing(metadata=metadata, status={"ready": False})))
+
+        status, result = self.member.call("PATCH", THINGS + "/a/status?fieldManager=operator", thing(status={"ready": True}), APPLY)
+
+        self.assertEqual(status, 200, result)
+        self.assertEqual((result["metadata"]["labels"], result["status"]), ({"a": "b"}, {"ready": True}))
+
+    def test_a_crd_is_stored_as_v1(self):
+        self.member.create(CRDS, crd(OPEN))
+        stored = self.member.ctl("get", "--print-value-only", "/registry/apiextensions.k8s.io/customresourcedefinitions/things.example.test")
+        self.assertEqual(json.loads(stored)["apiVersion"], "apiextensions.k8s.io/v1")
+
+    def test_an_object_that_lacks_a_newly_required_field_can_lose_its_finalizer(self):
+        self.member.create(CRDS, crd(OPEN | {"required": ["spec"]}))
+        metadata = {"name": "a", "namespace": "default", "uid": "1", "finalizers": ["example.test/f"]}
+        self.member.ctl("put", "/registry/example.test/things/default/a", json.dumps(thing(metadata=metadata)))
+
+        self.assertEqual(self.member.status(THINGS, "POST", thing(metadata={"name": "b"})), 422)
+        stored = self.member.get(THINGS + "/a")
+        del stored["metadata"]["finalizers"]
+        self.assertEqual(self.member.status(THINGS + "/a", "PUT", stored), 200)
+
     def test_a_crd_from_before_pruning_prunes_nothing(self):
         schema = {"openAPIV3Schema": {"properties": {"known": {"type": "string"}}}}
         spec = crd(OPEN)["spec"] | {"versions": [{"name": "v1", "served": True, "storage": True}], "validation": schema}
