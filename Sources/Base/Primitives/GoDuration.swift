@@ -7,8 +7,17 @@ public enum GoDuration {
     "m": 60_000_000_000, "h": 3_600_000_000_000,
   ]
 
+  private static let unitsWithDays = units.merging(["d": 86_400_000_000_000]) { $1 }
+
   /// Parses a duration. Returns nil if it is malformed or overflows 64 bits of nanoseconds.
-  public static func nanoseconds(_ text: ByteString) -> Int64? {
+  public static func nanoseconds(_ text: ByteString) -> Int64? { nanoseconds(text, units) }
+
+  /// Parses a duration in one of Keelson's own flags or objects, which may also have days: `7d`, `1d12h`.
+  package static func nanoseconds(withDays text: ByteString) -> Int64? {
+    nanoseconds(text, unitsWithDays)
+  }
+
+  private static func nanoseconds(_ text: ByteString, _ units: [ByteString: Int64]) -> Int64? {
     var rest = Array(text.utf8)[...]
     let isNegative = rest.first == UInt8(ascii: "-")
     if isNegative || rest.first == UInt8(ascii: "+") { rest.removeFirst() }

@@ -24,7 +24,7 @@ package enum JobManifests {
             description: "A backup is kept if any rule keeps it, and always if there is no rule. The default is that of the flags."
             properties:
               count: {\(count), description: "Keeps this many backups, and all changes since the oldest of them."}
-              maxAge: {\(duration), description: "Keeps every moment of this period, such as 336h."}
+              maxAge: {\(duration), description: "Keeps every moment of this period, such as 14d."}
               hourly: {\(count), description: "Keeps the last backup of so many hours."}
               daily: {\(count), description: "Keeps the last backup of so many days."}
               weekly: {\(count), description: "Keeps the last backup of so many weeks."}
@@ -83,7 +83,7 @@ package enum JobManifests {
   ]
 
   private static let count = "type: integer, minimum: 0, maximum: 1000000"
-  private static let duration = "type: string, maxLength: 32, pattern: '^([0-9]{1,6}[hms])+$'"
+  private static let duration = "type: string, maxLength: 32, pattern: '^([0-9]{1,6}[dhms])+$'"
   private static let readyReason = ".status.conditions[?(@.type==\"Ready\")].reason"
 
   /// - Parameter status: the names of its fields, each with `:time` or `:integer` unless it is a string.

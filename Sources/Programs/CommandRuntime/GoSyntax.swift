@@ -21,9 +21,9 @@ package enum GoSyntax {
     }
   }
 
-  /// Reads a duration such as `1m30s`, `1.5h` or `300ms`; nil for anything else, and beyond 100 years.
+  /// Reads a duration such as `1m30s`, `1.5h`, `300ms` or `7d`; nil for anything else, and beyond 100 years.
   package static func duration(_ text: String) -> Duration? {
-    guard let nanoseconds = GoDuration.nanoseconds(ByteString(text)),
+    guard let nanoseconds = GoDuration.nanoseconds(withDays: ByteString(text)),
       nanoseconds.magnitude < 100 * 365 * 86_400 * 1_000_000_000
     else { return nil }
     return .nanoseconds(nanoseconds)

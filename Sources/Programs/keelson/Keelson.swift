@@ -37,7 +37,11 @@ struct Keelson {
     do throws(FlagError) {
       values = try FlagValues(
         Array(CommandLine.arguments.dropFirst()), environment: Subprocess.environment)
-      if values.wantsHelp { return print(HelpText.help, terminator: "") }
+      if values.wantsHelp {
+        // Tools such as envtest search the help of etcd for the flags that they can pass.
+        let showsAll = values.wantsAllFlags || program == "etcd"
+        return print(showsAll ? HelpText.allFlags : HelpText.frontPage, terminator: "")
+      }
       if values.wantsVersion { return print(HelpText.version) }
       settings = try ServerSettings(values)
       // The bootstrap flags are ignored if the data directory already has a member.

@@ -83,7 +83,7 @@ public struct ScheduleDefaults: Sendable {
     var policy = retention
     if let rules = spec["retention"] {
       guard
-        let seconds = GoDuration.nanoseconds(rules.string("maxAge", or: "0s")).map({
+        let seconds = GoDuration.nanoseconds(withDays: rules.string("maxAge", or: "0s")).map({
           $0 / 1_000_000_000
         })
       else {
@@ -157,7 +157,7 @@ extension AutoCompaction {
     if spec?["suspend"] == true {
       self = .off
     } else if let text = spec?["retention"]?.string {
-      let seconds = (GoDuration.nanoseconds(text) ?? 0) / 1_000_000_000
+      let seconds = (GoDuration.nanoseconds(withDays: text) ?? 0) / 1_000_000_000
       self = seconds > 0 ? .adaptive(seconds: seconds) : .off
     } else if let count = spec?["revisions"]?.integerValue, count > 0 {
       self = .revision(count)

@@ -18,7 +18,7 @@ struct FlagPageTests {
     Each flag can also be set by an environment variable: for `--data-dir`, `KEELSON_DATA_DIR` or `ETCD_DATA_DIR`.
     The settings of a kube-apiserver, and those for proxying, have only the `KEELSON_` form.
     [operating.md](../operating.md#flags-environment-configuration-file) explains precedence and the configuration file.
-    Durations use Go's syntax, such as `1h30m`. Lists are separated by commas.
+    Durations are written as `1h30m` or `7d`, and sizes as `1048576`, `500Mi` or `2G`. Lists are separated by commas.
 
     """
 
@@ -26,6 +26,7 @@ struct FlagPageTests {
     switch kind {
     case .text: "string"
     case .number: "integer"
+    case .size: "size"
     case .boolean: "boolean"
     case .duration: "duration"
     case .list: "list"

@@ -436,6 +436,33 @@ struct FlagTests {
     let names = FlagDefinition.all.map(\.name)
     #expect(Set(names).count == names.count)
     #expect(FlagDefinition.all.allSatisfy { !$0.help.isEmpty })
-    #expect(HelpText.help.contains("--listen-client-urls"))
+    #expect(names.allSatisfy { HelpText.allFlags.contains("  --\($0) ") })
+  }
+
+  @Test("--help fits on a screen, and its command lines are valid")
+  func frontPage() throws {
+    let lines = HelpText.frontPage.split(separator: "\n", omittingEmptySubsequences: false)
+    #expect(lines.count <= 40)
+    #expect(lines.allSatisfy { $0.count <= 100 })
+    #expect(HelpText.commonFlags.allSatisfy { FlagDefinition.named($0) != nil })
+
+    let examples = lines.filter { $0.hasPrefix("  keelson --data-dir") }
+    #expect(examples.count == 3)
+    for example in examples {
+      let arguments = example.split(separator: " ").dropFirst().map(String.init)
+      _ = try FlagValues(arguments, environment: [:])
+    }
+  }
+
+  @Test("help and version work as commands, and other commands lead to keelsonctl")
+  func commands() throws {
+    #expect(try FlagValues(["help"], environment: [:]).wantsHelp)
+    #expect(try FlagValues(["version"], environment: [:]).wantsVersion)
+    #expect(try FlagValues(["--help-all"], environment: [:]).wantsAllFlags)
+
+    let error = #expect(throws: FlagError.self) {
+      try FlagValues(["validate", "-f", "shop"], environment: [:])
+    }
+    #expect(error?.description.hasSuffix("\n  keelsonctl validate ...") == true)
   }
 }

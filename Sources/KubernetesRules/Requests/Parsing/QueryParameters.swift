@@ -66,7 +66,8 @@ public struct QueryParameters: Hashable, Sendable {
 
   /// How long the client waits for the response; nil if it sets no limit.
   package var timeout: Duration? {
-    guard let nanoseconds = self["timeout"].flatMap(GoDuration.nanoseconds), nanoseconds > 0 else {
+    guard let nanoseconds = self["timeout"].flatMap(GoDuration.nanoseconds(_:)), nanoseconds > 0
+    else {
       return nil
     }
     return .nanoseconds(nanoseconds)

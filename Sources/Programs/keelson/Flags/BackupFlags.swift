@@ -101,7 +101,7 @@ struct BackupFlags {
         settings.upkeepInterval = .seconds(seconds)
       }
     #endif
-    settings.spoolBytes = values.number("backup-spool-bytes")
+    settings.spoolBytes = values.bytes("backup-spool-bytes")
     guard settings.spoolBytes >= 0 else {
       throw Self.invalid("backup-spool-bytes", values, "a number from 0")
     }

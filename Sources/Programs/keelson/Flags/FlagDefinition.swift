@@ -1,6 +1,6 @@
 struct FlagDefinition: Sendable {
   enum Kind: Sendable {
-    case text, number, boolean, duration, list
+    case text, number, size, boolean, duration, list
   }
 
   /// How the server treats a flag.
@@ -20,10 +20,10 @@ struct FlagDefinition: Sendable {
   let defaultValue: String
   let effect: Effect
   let help: String
-  /// The heading under which `--help` lists the flag.
+  /// The heading under which `--help-all` lists the flag.
   let group: Group
 
-  /// The headings of `--help`, in their order.
+  /// The headings of `--help-all`, in their order.
   enum Group: String, CaseIterable, Sendable {
     case member = "Member"
     case clustering = "Clustering"

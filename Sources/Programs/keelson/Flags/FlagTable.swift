@@ -89,7 +89,7 @@ extension FlagDefinition {
     works(
       "advertise-client-urls", .list, "http://localhost:2379", .member,
       "Client URLs of this member to advertise. Defaults to --listen-client-urls if that is set."),
-    works("max-request-bytes", .number, "1572864", .member, "Maximum size of a request, in bytes."),
+    works("max-request-bytes", .size, "1572864", .member, "Maximum size of a request."),
     works("max-txn-ops", .number, "128", .member, "Maximum number of operations in a transaction."),
     works(
       "heartbeat-interval", .number, "100", .member,
@@ -203,8 +203,8 @@ extension FlagDefinition {
 
   private static let storage = [
     works(
-      "quota-backend-bytes", .number, "0", .storage,
-      "Storage quota for all keys and values, in bytes. 0 means 2 GiB."
+      "quota-backend-bytes", .size, "0", .storage,
+      "Storage quota for all keys and values, such as 8Gi. 0 means 2 GiB."
         + " Old revisions count unless compaction is adaptive."),
     works(
       "quota-reserve", .text, "auto", .storage,
@@ -212,8 +212,8 @@ extension FlagDefinition {
         + " and lets the others use a quarter more. Auto is on if the store has Kubernetes objects."
     ),
     works(
-      "memory-budget", .number, "0", .storage,
-      "Memory for keys and values, in bytes. Beyond this budget, large values stay on disk. 0"
+      "memory-budget", .size, "0", .storage,
+      "Memory for keys and values. Beyond this budget, large values stay on disk. 0"
         + " means half of the available memory, or an eighth if that is less than 1 GiB."),
     works(
       "snapshot-count", .number, "10000", .storage,
@@ -272,7 +272,7 @@ extension FlagDefinition {
       "backup-upload-interval", .duration, "4s", .backups,
       "How long changes are collected before they are uploaded."),
     works(
-      "backup-spool-bytes", .number, "268435456", .backups,
+      "backup-spool-bytes", .size, "268435456", .backups,
       "Disk space for changes that wait during an outage of the target. Beyond it, the archive may get a gap."
     ),
     works(

@@ -1,3 +1,4 @@
+internal import KeelsonDocuments
 internal import KeelsonPrimitives
 
 /// An invalid command line. The description is shown to the user.
@@ -16,6 +17,7 @@ struct FlagValues: Sendable {
   /// The flags of `APIServerSpellings` on the command line.
   private var spellings: [String: String] = [:]
   private(set) var wantsHelp = false
+  private(set) var wantsAllFlags = false
   private(set) var wantsVersion = false
   /// Sorted `ETCD_*` and `KEELSON_*` variables that match no flag, and may be misspelled.
   private(set) var unknownVariables: [String] = []
@@ -31,7 +33,7 @@ struct FlagValues: Sendable {
       if let value = values.first, !value.isEmpty { given[flag.name] = value }
     }
     unknownVariables = unused.keys.sorted()
-    var rest = arguments[...]
+    var rest = try Self.withoutCommand(arguments)[...]
     while let argument = rest.popFirst() { try read(argument, &rest) }
     let translated = try APIServerSpellings.translated(
       spellings, besides: repeated, listeningAt: list("listen-kube-urls"))
@@ -48,6 +50,17 @@ struct FlagValues: Sendable {
     }
   }
 
+  /// Turns `help` and `version` into their flags. Any other first word was meant for keelsonctl.
+  private static func withoutCommand(_ arguments: [String]) throws(FlagError) -> [String] {
+    guard let word = arguments.first, word.first?.isLetter == true else { return arguments }
+    if word == "help" || word == "version" { return ["--" + word] }
+
+    throw FlagError(
+      description: "unexpected argument \"\(word)\": this program is the server, and starts with"
+        + " flags alone. For a command, run:\n  keelsonctl \(word)\(arguments.count > 1 ? " ..." : "")"
+    )
+  }
+
   private mutating func read(
     _ argument: String, _ rest: inout ArraySlice<String>
   ) throws(FlagError) {
@@ -57,8 +70,9 @@ struct FlagValues: Sendable {
     let body = argument.drop { $0 == "-" }
     let parts = body.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
     var name = String(parts[0])
-    if name == "help" || name == "h" {
+    if ["help", "h", "help-all"].contains(name) {
       wantsHelp = true
+      wantsAllFlags = name == "help-all"
       return
     }
     if name == "version" {
@@ -111,9 +125,11 @@ struct FlagValues: Sendable {
     let isValid: Bool
     switch flag.kind {
     case .text, .list: isValid = true
-    // Only `--quota-backend-bytes` may be negative.
-    case .number:
-      isValid = Int64(value).map { $0 >= 0 || flag.name == "quota-backend-bytes" } ?? false
+    case .number: isValid = Int64(value).map { $0 >= 0 } ?? false
+    case .size:
+      // As in etcd, a negative quota means none.
+      let bytes = Quantity.bytes(parsing: ByteString(value))
+      isValid = bytes.map { $0 >= 0 || flag.name == "quota-backend-bytes" } ?? false
     case .boolean: isValid = boolean(value) != nil
     case .duration: isValid = Self.nanoseconds(parsing: value) != nil
     }
@@ -135,8 +151,9 @@ struct FlagValues: Sendable {
     switch kind {
     case .text, .list: "any text"
     case .number: "a non-negative integer is expected"
+    case .size: "a size such as 1048576, 500Mi or 2G is expected"
     case .boolean: "true or false is expected"
-    case .duration: "a duration such as 300ms, 5s or 1h30m is expected"
+    case .duration: "a duration such as 300ms, 1h30m or 7d is expected"
     }
   }
 
@@ -176,6 +193,8 @@ struct FlagValues: Sendable {
 
   func number(_ name: String) -> Int64 { Int64(text(name)) ?? 0 }
 
+  func bytes(_ name: String) -> Int64 { Quantity.bytes(parsing: ByteString(text(name))) ?? 0 }
+
   func flag(_ name: String) -> Bool { Self.boolean(text(name)) ?? false }
 
   func nanoseconds(_ name: String) -> Int64 { Self.nanoseconds(parsing: text(name)) ?? 0 }
@@ -185,7 +204,9 @@ struct FlagValues: Sendable {
     if text.isEmpty { return 0 }
     // The upper bound leaves room for adding the duration to a reading of the clock.
     let valid: Range<Int64> = 0..<9_000_000_000_000_000_000
-    return GoDuration.nanoseconds(ByteString(text)).flatMap { valid.contains($0) ? $0 : nil }
+    return GoDuration.nanoseconds(withDays: ByteString(text)).flatMap {
+      valid.contains($0) ? $0 : nil
+    }
   }
 
   /// The flags that were set but have no effect, with the reason to log.

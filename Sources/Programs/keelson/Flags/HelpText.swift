@@ -7,14 +7,46 @@ enum HelpText {
     Version.buildNotice,
   ].compactMap(\.self).joined(separator: "\n")
 
-  static var help: String {
-    var text = """
-      keelson runs one member of a Keelson cluster: a key-value store with the Kubernetes API and the etcd v3 API.
+  private static let introduction = """
+    keelson runs one member of a store with the Kubernetes API and the etcd v3 API.
 
-      Usage:
-        keelson [flags]
-        keelson open <file> [-- <command>...]   Serves a backup read-only; see keelson open --help.
-        keelson mirror [flags]                  Backs up an etcd continuously; see keelson mirror --help.
+    Usage:
+      keelson [flags]
+      keelson open <file> [-- <command>...]   Serves a backup read-only; see keelson open --help.
+      keelson mirror [flags]                  Backs up an etcd continuously; see keelson mirror --help.
+    """
+
+  static let commonFlags = ["data-dir", "listen-client-urls", "listen-kube-urls", "backup-target"]
+
+  /// What `--help` prints: the common ways to start a member, on one screen.
+  static var frontPage: String {
+    """
+    \(introduction)
+
+    Serve the Kubernetes API. The kubeconfig is then data/kube/admin.kubeconfig:
+      keelson --data-dir data --listen-kube-urls https://127.0.0.1:6443
+
+    Back up every change, encrypted with a key from 'openssl rand -base64 32':
+      keelson --data-dir data --backup-target file:///srv/backups --backup-key-file backup.key
+
+    Take the place of etcd for a kube-apiserver, and keep an hour of history:
+      keelson --data-dir data --auto-compaction-mode adaptive --watch-progress-notify-interval 5s
+      kube-apiserver --etcd-servers http://127.0.0.1:2379 --etcd-compaction-interval 0 ...
+
+    Common flags:
+    \(commonFlags.compactMap(FlagDefinition.named).map(line).joined())
+    More help:
+      keelson --help-all                    All flags, and their environment variables
+      keelsonctl --help                     The commands for a running store, and for restores
+      keelsonctl cluster bootstrap --help   The settings and certificates for several members
+
+    """
+  }
+
+  /// What `--help-all` prints.
+  static var allFlags: String {
+    var text = """
+      \(introduction)
 
       Example:
         keelson --data-dir data --listen-kube-urls https://127.0.0.1:6443
@@ -32,7 +64,8 @@ enum HelpText {
     }
     text += "Information:\n"
     text += row("--version", "Prints the version.")
-    text += row("--help", "Prints this help.")
+    text += row("--help", "Prints the common flags, with examples.")
+    text += row("--help-all", "Prints all flags.")
     return text
   }
 

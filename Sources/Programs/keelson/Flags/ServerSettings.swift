@@ -194,7 +194,7 @@ struct ServerSettings: Sendable {
   }
 
   private mutating func readStorage(_ values: FlagValues) throws(FlagError) {
-    let quota = values.number("quota-backend-bytes")
+    let quota = values.bytes("quota-backend-bytes")
     // A negative quota disables the storage quota, as in etcd.
     member.quotaBytes = quota == 0 ? ReplicaLimits.quotaBytes : quota < 0 ? Int64.max : quota
     guard let reserve = QuotaReserve(rawValue: values.text("quota-reserve")) else {
@@ -202,11 +202,11 @@ struct ServerSettings: Sendable {
     }
     member.quotaReserve = reserve
     member.compactsBeyondQuota = reserve != .off && !values.isGiven("auto-compaction-retention")
-    let memory = Int(values.number("memory-budget"))
+    let memory = Int(values.bytes("memory-budget"))
     member.memoryBytes = memory == 0 ? ResourceLimits.present.storeBytes : memory
     let snapshotCount = values.number("snapshot-count")
     member.snapshotCount = snapshotCount == 0 ? 10_000 : UInt64(snapshotCount)
-    member.requestBytes = Int(values.number("max-request-bytes"))
+    member.requestBytes = Int(values.bytes("max-request-bytes"))
     member.syncsLog = !values.flag("unsafe-no-fsync")
     let mode = values.text("auto-compaction-mode")
     member.autoCompaction = try autoCompaction(mode, values.text("auto-compaction-retention"))
@@ -255,7 +255,7 @@ struct ServerSettings: Sendable {
   }
 
   private mutating func readTransport(_ values: FlagValues) throws(FlagError) {
-    api.maxRequestBytes = Int(values.number("max-request-bytes"))
+    api.maxRequestBytes = Int(values.bytes("max-request-bytes"))
     api.maxTransactionOperations = Int(values.number("max-txn-ops"))
     api.slowRequestNanoseconds = values.nanoseconds("warning-unary-request-duration")
     member.slowSyncNanoseconds = api.slowRequestNanoseconds

@@ -203,6 +203,6 @@ struct MirrorCommand {
       "--listen-metrics-urls", "For /metrics, /livez and /readyz. Default: http://127.0.0.1:2481.")
     text += HelpText.row("--backup-target", "file:///PATH or s3://BUCKET/PREFIX. Required.")
     text += HelpText.row("--backup-key-file", "The file with the keys that encrypt the backups.")
-    return text + "\nThe flags for storage, backups and logging in 'keelson --help' work too.\n"
+    return text + "\nThe flags for storage, backups and logging in 'keelson --help-all' work too.\n"
   }
 }
