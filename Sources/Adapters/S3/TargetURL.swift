@@ -82,7 +82,8 @@ public struct TargetURL: Hashable, Sendable {
     let path = text.prefix { $0 != "?" }
     guard let slash = path.dropFirst("s3://".count).lastIndex(of: "/"), !path.hasSuffix("/") else {
       throw BackupFailure(
-        description: "it names no object: give s3://BUCKET/KEY, or a backup target with --target")
+        description:
+          "it names no object: give s3://BUCKET/KEY, or a backup target with --backup-target")
     }
     let target = try TargetURL(String(path[..<slash] + text[path.endIndex...]))
     return (target, percentDecoded(path[slash...].dropFirst()))

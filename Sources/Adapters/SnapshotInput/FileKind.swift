@@ -37,7 +37,8 @@ enum FileKind: Equatable {
     ),
     (
       0, Bytes("KLSA".utf8),
-      .foreign("it is an object of a Keelson backup target: name the whole target with --target")
+      .foreign(
+        "it is an object of a Keelson backup target: name the whole target with --backup-target")
     ),
   ]
 

@@ -148,7 +148,7 @@ package struct SnapshotInput {
         "it is a part of etcd's data directory: name the directory that has 'member' in it"
       } else {
         "it is a directory, but not one of etcd: name a snapshot file, or a backup target with"
-          + " --target file:///PATH"
+          + " --backup-target file:///PATH"
       }
     throw SnapshotError.failed(detail: advice)
   }

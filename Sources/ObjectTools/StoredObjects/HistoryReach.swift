@@ -77,7 +77,8 @@ package struct HistoryReach: Hashable, Sendable, CustomStringConvertible {
     case .start: "nothing older was recorded"
     case .retention:
       "older versions are compacted after the retention (--auto-compaction-retention)"
-    case .space: "it grew too large, and was compacted early (see `keelsonctl usage --by history`)"
+    case .space:
+      "it grew too large, and was compacted early (see `keelsonctl kube usage --by history`)"
     case .client: "a client has compacted it"
     case .apiServer: "a kube-apiserver has compacted it (--etcd-compaction-interval)"
     case .restore: "the store was restored at that revision"

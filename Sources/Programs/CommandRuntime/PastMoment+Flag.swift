@@ -6,16 +6,12 @@ internal import KeelsonPrimitives
 package import KeelsonStoredObjects
 
 extension PastMoment {
-  /// Parses the value of `--at` or `--to-time`: a duration before now, an RFC 3339 time, or a time
+  /// Parses the value of `--at`: a duration before now, an RFC 3339 time, or a time
   /// of today in the local time zone.
   package init(at text: String, flag: String = "--at") throws(Failure) {
     let now = Duration.nanoseconds(LinuxClock().wallTime().nanoseconds)
-    // Go's durations have no days, so those are parsed here, as in 1d and 1d12h.
-    let parts = text.split(separator: "d", maxSplits: 1, omittingEmptySubsequences: false)
-    let days = parts.count == 2 ? UInt16(parts[0]) : nil
-    let rest = days == nil ? text : parts[1].isEmpty ? "0" : String(parts[1])
-    if let age = GoSyntax.duration(rest), age >= .zero {
-      self = .time(now - age - .seconds(86_400 * Int(days ?? 0)), text: text)
+    if let age = GoSyntax.duration(text), age >= .zero {
+      self = .time(now - age, text: text)
     } else if let seconds = Timestamp.seconds(ByteString(text)) ?? Self.today(at: text, now) {
       guard .seconds(seconds) <= now else {
         throw .badArguments("\(flag) \(text) is in the future")

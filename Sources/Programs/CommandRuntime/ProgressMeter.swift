@@ -27,5 +27,6 @@ package final class ProgressMeter {
 
   package func clear() {
     if isShown { Output.writeError("\r\u{1B}[K") }
+    isShown = false
   }
 }

@@ -10,19 +10,17 @@ struct Keelsonctl: AsyncParsableCommand {
       Some flags work with all commands: see 'keelsonctl options'. You can also set them with \
       environment variables: for --endpoints, it is KEELSONCTL_ENDPOINTS or ETCDCTL_ENDPOINTS.
 
+      If no flag or variable names a server, keelsonctl reads the settings of the member on this \
+      machine, in /etc/keelson/keelson.env and /etc/default/keelson. KEELSONCTL_MEMBER_SETTINGS \
+      names other files, separated by colons. If it is empty, none are read.
+
       keelsonctl does not use KUBECONFIG. To work with the objects at kubectl's server, use \
       'kubectl keelson'.
       """,
     examples: ["keelsonctl --endpoints 127.0.0.1:2379 put greeting hello"],
     version: Version.keelson + (Version.buildNotice.map { "\n" + $0 } ?? ""),
     groupedSubcommands: [
-      CommandGroup(
-        name: "Kubernetes object",
-        subcommands: [
-          Validate.self, Diff.self, Apply.self, Rollback.self, ApplySetCommand.self, Export.self,
-          Kube.self, UI.self,
-          Envtest.self,
-        ]),
+      CommandGroup(name: "Kubernetes", subcommands: [Kube.self, Envtest.self]),
       CommandGroup(
         name: "Key", subcommands: [Put.self, Get.self, Del.self, Txn.self, Watch.self, Lease.self]),
       CommandGroup(
@@ -32,7 +30,7 @@ struct Keelsonctl: AsyncParsableCommand {
           SequenceCommand.self,
         ]),
       CommandGroup(
-        name: "Backup and migration",
+        name: "Backup",
         subcommands: [
           BackupCommand.self, Snapshot.self, MirrorCommand.self, MigrateFrom.self, MakeMirror.self,
         ]),
@@ -49,8 +47,8 @@ struct Keelsonctl: AsyncParsableCommand {
       CommandGroup(
         name: "Maintenance",
         subcommands: [
-          Usage.self, BudgetCommand.self, Compaction.self, Defrag.self, AlarmCommand.self,
-          HashKV.self, CheckCommand.self,
+          BudgetCommand.self, Compaction.self, Defrag.self, AlarmCommand.self, HashKV.self,
+          CheckCommand.self,
         ]),
       CommandGroup(
         name: "Other", subcommands: [VersionCommand.self, Options.self, Completion.self]),

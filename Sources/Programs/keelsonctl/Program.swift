@@ -32,7 +32,7 @@ enum Program {
     var arguments = arguments
     func report(_ lines: [String], _ status: Int32) -> Int32 {
       let command = CommandTree.command(in: arguments) ?? ""
-      let lines = lines + lines.compactMap { KubectlHint.advice(for: $0, of: command) }
+      let lines = lines + lines.compactMap { KubectlHint.advice(for: $0, about: arguments) }
       if !lines.isEmpty {
         Output.writeError("Error: " + Plugin.worded(lines.joined(separator: "\n")) + "\n")
       }
@@ -40,7 +40,11 @@ enum Program {
       return parsed == nil ? CheckFailed.status(status, ofUnparsed: arguments) : status
     }
     do {
-      arguments = try ArgumentNormalizer.normalized(arguments)
+      arguments = ReleasedSpellings.current(try ArgumentNormalizer.normalized(arguments))
+      if let page = FrontPage.text(for: arguments) {
+        Output.write(page)
+        return 0
+      }
       if let hint = KubectlHint.text(for: arguments) {
         return report([hint], ExitStatus.error.rawValue)
       }
@@ -49,6 +53,7 @@ enum Program {
         return report(ParseFailure.lines(for: unknownSubcommand), ExitStatus.error.rawValue)
       }
       try CommandTree.checkEmptyArguments(arguments)
+      MemberSettings.allow(unlessNamedIn: arguments)
       var command = try Keelsonctl.parseAsRoot(arguments)
       parsed = command
       if var command = command as? any AsyncParsableCommand {

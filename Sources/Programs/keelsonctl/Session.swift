@@ -52,5 +52,8 @@ struct Session {
     return urls.sorted()
   }
 
-  static var environment: [String: String] { Subprocess.environment }
+  /// The variables that describe the server and its backups.
+  static var environment: [String: String] {
+    MemberSettings.filling(Subprocess.environment, from: MemberSettings.variables)
+  }
 }

@@ -117,7 +117,7 @@ public struct BackupManifest: Hashable, Sendable {
   var dataName: String { "\(Self.directory(of: timeline))/\(id).data" }
 
   /// Returns the Unix time and the revision in an ID, or nil if it is not one.
-  static func parse(id: String) -> (seconds: Int64, revision: Revision)? {
+  package static func parse(id: String) -> (seconds: Int64, revision: Revision)? {
     let fields = id.split(separator: "-", omittingEmptySubsequences: false)
     guard fields.count == 3, fields[0].count == 16, let revision = Int64(fields[1]),
       UInt32(fields[2], radix: 16) != nil

@@ -14,6 +14,7 @@ extension ArchiveJob {
     let status = status
     if let backup = status.backups.last(where: { $0.origin == task.origin }) {
       // The restore must read no changes: later ones and merged ones have the new format.
+      // The earlier release runs it, so the flags have its spelling.
       let flags =
         "--timeline \(backup.timeline) --backup \(backup.id) "
         + "--to-revision \(backup.position.revision)"

@@ -6,7 +6,7 @@ public import KeelsonPrimitives
 public struct Manifest: Hashable, Sendable {
   enum Purpose {
     case input
-    /// Input from `keelsonctl export`. It is not written just for its last-applied annotation.
+    /// Input from `keelsonctl kube export`. It is not written just for its last-applied annotation.
     case export
     /// Creates an object without its owners, which do not exist yet. It changes no stored object.
     case placeholder

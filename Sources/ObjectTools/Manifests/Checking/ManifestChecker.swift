@@ -10,7 +10,7 @@ public struct ManifestChecker: Sendable {
   /// Whether a namespace other than `defaultNamespace` is an error.
   var requiresNamespace = false
   var mode = ValidationMode.strict
-  /// Whether `keelsonctl export` wrote the file that is being checked.
+  /// Whether `keelsonctl kube export` wrote the file that is being checked.
   var isExport = false
   /// Whether the caller handles `Manifest.errorsIfNew`.
   var allowsRatcheting = false

@@ -34,7 +34,7 @@ extension ManifestFile {
     }
   }
 
-  /// Whether `keelsonctl export` wrote the file.
+  /// Whether `keelsonctl kube export` wrote the file.
   func isExport() throws(SourceError) -> Bool {
     let header = ManifestExport.header.utf8.dropLast()
     return try open().read(upTo: header.count).elementsEqual(header)

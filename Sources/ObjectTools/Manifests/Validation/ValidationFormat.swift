@@ -2,7 +2,7 @@ internal import KeelsonDocuments
 internal import KeelsonObjectPrinting
 package import KeelsonPrimitives
 
-/// The output formats of `keelsonctl validate`.
+/// The output formats of `keelsonctl kube validate`.
 package enum ValidationFormat: ByteString, CaseIterable, Sendable {
   case text, json, junit, sarif, github
 
@@ -72,7 +72,7 @@ package enum ValidationFormat: ByteString, CaseIterable, Sendable {
     let counts = #"tests="\#(cases.count)" failures="\#(findings.errors.count)" errors="0""#
     return [
       #"<?xml version="1.0" encoding="UTF-8"?>"#, "<testsuites \(counts)>",
-      #"  <testsuite name="keelsonctl validate" \#(counts) skipped="\#(findings.skipped.count)">"#,
+      #"  <testsuite name="keelsonctl kube validate" \#(counts) skipped="\#(findings.skipped.count)">"#,
     ] + cases + ["  </testsuite>", "</testsuites>"]
   }
 

@@ -82,7 +82,7 @@ final class KubernetesServer: Sendable {
       serving: keys.serving, clusterName: settings.kubernetesClusterName.map(ByteString.init)
     ) { auditLog?.recordCertificate($0) ?? true }
     self.logger = logger
-    gauges = CredentialGauges(servesKubernetes: !urls.isEmpty, access, in: registry)
+    gauges = CredentialGauges(addresses: urls.map(\.address), access, in: registry)
     metrics.register(in: registry)
     registry.collected("apiserver_storage_objects", help: "Stored objects of each resource.") {
       [weak self] in
@@ -269,5 +269,5 @@ final class KubernetesServer: Sendable {
 /// The Kubernetes API would run controllers on the copy, and call the source's webhooks.
 private struct MirrorCopyError: Error, CustomStringConvertible {
   let description =
-    "the store is a mirror's copy: remove --listen-kube-urls, and use `keelson open --target`"
+    "the store is a mirror's copy: remove --listen-kube-urls, and use `keelson open --backup-target`"
 }

@@ -17,13 +17,14 @@ struct BackupSource: ParsableArguments, Sendable {
   var file: String?
 
   @Option(
+    name: .customLong("backup-target"),
     help: ArgumentHelp("A backup target: file:///PATH or s3://BUCKET/PREFIX.", valueName: "url"))
   var target: String?
 
   @Option(
     help: ArgumentHelp(
-      "The target's state at this time, or so long ago, such as 10m (default: the newest).",
-      valueName: "time"))
+      "The target's state so long ago (10m), at a time, or of a named backup (default: the newest).",
+      valueName: "moment"))
   var at: String?
 
   @Option(help: "The target's state at this revision.")
@@ -32,7 +33,9 @@ struct BackupSource: ParsableArguments, Sendable {
   @Option(help: ArgumentHelp("The timeline, if the target has several.", valueName: "id"))
   var timeline: String?
 
-  @Option(help: ArgumentHelp("The file with the target's keys.", valueName: "file"))
+  @Option(
+    name: .customLong("backup-key-file"),
+    help: ArgumentHelp("The file with the target's keys.", valueName: "file"))
   var keyFile: String?
 
   @Flag(help: "Also read backups from before the target's encryption was turned on.")
@@ -50,10 +53,11 @@ struct BackupSource: ParsableArguments, Sendable {
 
   func validate() throws {
     guard (file == nil) != (target == nil) else {
-      throw ValidationError("give either a snapshot file or --target")
+      throw ValidationError("give either a snapshot file or --backup-target")
     }
     if file != nil, at != nil || revision != nil || timeline != nil || keyFile != nil {
-      throw ValidationError("--at, --revision, --timeline and --key-file need --target")
+      throw ValidationError(
+        "--at, --revision, --timeline and --backup-key-file need --backup-target")
     }
     if at != nil, revision != nil {
       throw ValidationError("--at and --revision exclude each other")
@@ -120,13 +124,16 @@ struct BackupSource: ParsableArguments, Sendable {
   private func readTarget(
     into collector: inout ObjectCollector, _ meter: ProgressMeter
   ) throws -> BackupObjects {
-    let moment = try revision.map { .revision(Revision($0)) } ?? at.map { try PastMoment(at: $0) }
+    let backup = at.flatMap { BackupManifest.parse(id: $0) }
+    let wanted = backup?.revision ?? revision.map { Revision($0) }
+    let moment = try wanted.map { .revision($0) } ?? at.map { try PastMoment(at: $0) }
     let environment = Subprocess.environment.filter { !$0.value.isEmpty }
     var keys = try ArchiveKeys(path: keyFile ?? environment["KEELSON_BACKUP_KEY_FILE"])
     keys.allowsUnencrypted = allowUnencrypted
     let archive = Archive(try TargetURL(target ?? "").open(environment: environment), keys: keys)
     let plan = try archive.plan(
-      to: RestorePoint(moment), in: timeline.flatMap { TimelineID($0) }, from: nil)
+      to: RestorePoint(moment), in: timeline.flatMap { TimelineID($0) },
+      from: backup == nil ? nil : at)
     if let warning = plan.lagWarning {
       Output.writeError("warning: \(warning)\n")
     }

@@ -13,24 +13,34 @@ struct OpenCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "open", _superCommandName: "keelson",
     abstract: "Serves the Kubernetes objects of a snapshot or a backup, read-only.",
-    usage: "keelson open <file | --target <url>> [options] [-- <command>...]",
+    usage: "keelson open <file | --backup-target <url>> [options] [-- <command>...]",
     discussion: """
       It runs the command with KUBECONFIG set, and returns its exit code. Without a command, it \
       prints the line that sets KUBECONFIG, and serves until you press Ctrl-C.
 
       Examples:
         keelson open etcd-snapshot.db -- kubectl get pods -A
-        keelson open --target s3://backups/prod --at 2026-01-31T09:00:00Z -- k9s
+        keelson open --backup-target s3://backups/prod --at 2026-01-31T09:00:00Z -- k9s
       """)
 
   @OptionGroup var source: BackupSource
+
+  /// Released names of flags, which keep working.
+  private static let renamedFlags: [Substring: String] = [
+    "--target": "--backup-target", "--key-file": "--backup-key-file",
+  ]
+
+  private static func currentSpelling(_ argument: String) -> String {
+    let flag = argument.prefix { $0 != "=" }
+    return renamedFlags[flag].map { $0 + argument.dropFirst(flag.count) } ?? argument
+  }
 
   /// Runs the command, and terminates the process.
   static func main(_ words: [String], until signals: StopSignals) -> Never {
     let own = Array(words.prefix { $0 != "--" })
     let command = words.dropFirst(own.count + 1).map { Bytes($0.utf8) }
     let source: BackupSource
-    do { source = try parse(own).source } catch {
+    do { source = try parse(own.map(currentSpelling)).source } catch {
       if exitCode(for: error).isSuccess { exit(withError: error) }
       fail(fullMessage(for: error), code: 2)
     }

@@ -6,18 +6,20 @@ struct APIServerManifest {
   /// The values of a repeated list are joined by commas.
   private(set) var flags: [String: String] = [:]
 
-  init(_ text: Bytes) throws {
+  /// - Parameter path: the file's name in error messages.
+  init(_ text: Bytes, at path: String) throws {
     var reader = DocumentReader(text)
     let containers = try reader.next()?.value.list("spec", "containers") ?? []
     guard var rest = containers.lazy.compactMap(Self.arguments).first else {
       throw FlagError(
-        description: "it is no Pod with a container that runs kube-apiserver directly")
+        description: "\(path): it is no Pod with a container that runs kube-apiserver directly")
     }
 
     while let argument = rest.popFirst() {
       if argument.isEmpty { continue }
       guard argument.hasPrefix("-") else {
-        throw FlagError(description: "unexpected argument \"\(argument)\": flags begin with --")
+        throw FlagError(
+          description: "\(path): unexpected argument \"\(argument)\": flags begin with --")
       }
       let parts = argument.drop { $0 == "-" }.split(
         separator: "=", maxSplits: 1, omittingEmptySubsequences: false)

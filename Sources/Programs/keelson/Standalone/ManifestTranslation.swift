@@ -1,4 +1,5 @@
 internal import Glibc
+internal import KeelsonDocuments
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
 
@@ -36,14 +37,21 @@ struct ManifestTranslation {
     "service-node-port-range", "tls-min-version",
   ]
 
+  /// Prints the translation, or else one line that begins with `error: `.
   static func main(_ path: String) {
-    do throws(FlagError) {
-      let manifest = try ConfigurationFile.parse(
-        path, flag: "apiserver-manifest", APIServerManifest.init)
-      for line in ManifestTranslation(manifest).lines {
-        print(TerminalText.printable(ByteString(line)))
-      }
-    } catch { fail("keelson: \(error)", code: 2) }
+    let lines: [String]
+    do {
+      let text = try ConfigurationFile.bytes(of: path, flag: "apiserver-manifest")
+      lines = ManifestTranslation(try APIServerManifest(text, at: path)).lines
+    } catch let error as KeelsonDocuments.SyntaxError {
+      lines = ["error: \(path):\(error.position): \(error.message)"]
+    } catch {
+      lines = ["error: \(error)"]
+    }
+
+    for line in lines {
+      print(TerminalText.printable(ByteString(line)))
+    }
   }
 
   init(_ manifest: APIServerManifest) {

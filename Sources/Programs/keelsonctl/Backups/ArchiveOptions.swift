@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import KeelsonArchive
 internal import KeelsonClient
 internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
 internal import KeelsonS3
@@ -10,11 +11,13 @@ internal import KeelsonStoredObjects
 /// The flags that select a backup target.
 struct ArchiveOptions: ParsableArguments {
   @Option(
-    valueName: "url",
+    name: .customLong("backup-target"), valueName: "url",
     help: "The backup target: file:///PATH, or s3://BUCKET/PREFIX?endpoint=URL&region=NAME.")
   var target: String?
 
-  @Option(valueName: "file", help: "The file with the backups' keys.", completion: .file())
+  @Option(
+    name: .customLong("backup-key-file"), valueName: "file",
+    help: "The file with the backups' keys.", completion: .file())
   var keyFile: String?
 
   @Option(valueName: "id", help: "The timeline, if the target has several.")
@@ -25,13 +28,16 @@ struct ArchiveOptions: ParsableArguments {
 
   /// Opens the target. The server's environment variables stand in for missing flags.
   func open() throws -> Archive {
-    let environment = Session.environment.filter { !$0.value.isEmpty }
+    // The member's key and credentials belong to its own target.
+    let isOther = target != nil && target != MemberSettings.ownTarget
+    let environment = (isOther ? Subprocess.environment : Session.environment)
+      .filter { !$0.value.isEmpty }
     guard let text = target ?? environment["KEELSON_BACKUP_TARGET"] else {
-      throw Failure.badArguments("--target is needed, or the variable KEELSON_BACKUP_TARGET")
+      throw Failure.badArguments("--backup-target is needed, or the variable KEELSON_BACKUP_TARGET")
     }
     let url: TargetURL
     do throws(BackupFailure) { url = try TargetURL(text) } catch {
-      throw Failure.badArguments("--target: \(error)")
+      throw Failure.badArguments("--backup-target: \(error)")
     }
     var keys = try ArchiveKeys(path: keyFile ?? environment["KEELSON_BACKUP_KEY_FILE"])
     keys.allowsUnencrypted = allowUnencrypted
@@ -60,31 +66,19 @@ struct ArchiveOptions: ParsableArguments {
 struct RestorePointOptions: ParsableArguments {
   @OptionGroup var archive: ArchiveOptions
 
-  @Option(valueName: "revision", help: "The state at this revision (default: the newest).")
-  var toRevision: Int64?
+  @OptionGroup var state: MomentOptions
 
-  @Option(
-    valueName: "time",
-    help: "The state at this time, such as 2026-01-31T12:00:00Z, or so long ago, such as 10m.")
-  var toTime: String?
-
-  @Option(
-    valueName: "id",
-    help: "Start from this full backup (default: the nearest). Later changes are still applied.")
+  /// The full backup to start from, if the nearest one is damaged. Errors name it where it helps.
+  @Option(parsing: .unconditional, help: .hidden)
   var backup: String?
 
   /// Opens the target, and finds the objects that make up the state.
   func plan() throws -> (Archive, RestorePlan) {
-    if toRevision != nil, toTime != nil {
-      throw Failure.badArguments("--to-revision and --to-time exclude each other")
-    }
-    if toRevision ?? 1 < 1 { throw Failure.badArguments("--to-revision must be positive") }
-    let point = RestorePoint(
-      try toRevision.map { .revision(Revision($0)) }
-        ?? toTime.map { try PastMoment(at: $0, flag: "--to-time") })
+    let point = RestorePoint(try state.moment())
     let opened = try archive.open()
     defer { opened.warnOfClock() }
-    let plan = try opened.plan(to: point, in: archive.timelineID(), from: backup)
+    let plan = try opened.plan(
+      to: point, in: archive.timelineID(), from: backup ?? state.backupName)
     if let warning = plan.lagWarning {
       Output.writeError("warning: \(warning)\n")
     }
@@ -93,7 +87,7 @@ struct RestorePointOptions: ParsableArguments {
       Output.writeError(
         "warning: the changes after the full backup \(plan.base.id) are applied too, up to"
           + " revision \(plan.end.revision) of \(plan.endTime.text). For the state of that backup,"
-          + " add --to-revision \(plan.base.position.revision)\n")
+          + " give --at in place of --backup\n")
     }
     return (opened, plan)
   }
@@ -103,7 +97,7 @@ extension Archive {
   /// The archive with a cache in TMPDIR, so that several passes download each object once.
   var caching: Archive {
     var archive = self
-    archive.cache = DownloadCache(directory: Session.environment["TMPDIR"] ?? "/tmp")
+    archive.cache = DownloadCache(directory: Subprocess.environment["TMPDIR"] ?? "/tmp")
     return archive
   }
 

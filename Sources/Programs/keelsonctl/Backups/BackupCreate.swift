@@ -12,12 +12,12 @@ struct BackupCreate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "create",
     abstract: "Adds a full backup of a running store to a backup target.",
-    usage: "keelsonctl backup create --target <url> [options]",
+    usage: "keelsonctl backup create --backup-target <url> [options]",
     discussion: """
       The command downloads a snapshot into TMPDIR, uploads it, and reads it back. The members \
       need no --backup-target for this. The backup never expires: delete it with 'backup prune --backup'.
       """,
-    examples: ["keelsonctl backup create --target s3://backups/prod --key-file key"])
+    examples: ["keelsonctl backup create --backup-target s3://backups/prod --backup-key-file key"])
 
   @OptionGroup var archive: ArchiveOptions
   @OptionGroup(title: "Global options") var global: GlobalOptions
@@ -40,16 +40,17 @@ struct BackupCreate: AsyncParsableCommand {
       !archive.allowUnencrypted
     {
       throw Failure.badArguments(
-        "the other backups are encrypted: give --key-file, or --allow-unencrypted")
+        "the other backups are encrypted: give --backup-key-file, or --allow-unencrypted")
     }
     // A restore starts from the newest backup, and needs the members' key for the changes after it.
     if let needed = catalog.keyID, !opened.keys.ids.isEmpty, !opened.keys.canContinue(after: needed)
     {
       throw opened.keys.mismatch(with: needed, of: "timeline \(timeline)")
     }
-    let file = try BackupFile("keelson-backup", in: Session.environment["TMPDIR"] ?? "/tmp")
-    for try await chunk in session.client.snapshot() { try file.write(chunk.bytes) }
-    try file.finish()
+    let file = try BackupFile("keelson-backup", in: Subprocess.environment["TMPDIR"] ?? "/tmp")
+    let meter = ProgressMeter()
+    defer { meter.clear() }
+    try await Self.download(from: session.client, to: file, meter)
     let time = LinuxClock().wallTime()
     guard try await ArchiveOptions.timeline(of: session.client) == timeline else {
       throw Failure(.error, "the store was restored during the download; try again")
@@ -57,18 +58,25 @@ struct BackupCreate: AsyncParsableCommand {
     let reader = try SnapshotReader(FileAccess(path: file.partPath))
     let state = try reader.state()
     var revision = max(state.compacted, Revision(1))
+    var total = 0
     try reader.forEachRecord {
       revision = max(revision, $0.revision.main)
+      total += 1
       return true
     }
+    var uploaded = 0
     let backup = try opened.writeFullBackup(
       of: timeline, at: revision, time: time, origin: .init(), state: state
     ) { body in
       try reader.forEachRecord {
         try body($0)
+        uploaded += 1
+        meter.show("uploading record \(uploaded) of \(total)")
         return true
       }
+      meter.show("reading the backup back")
     }
+    meter.clear()
     withExtendedLifetime(file) {}
     // A leader that archives keeps the list current itself.
     if catalog.keyID == nil, let voters = SavedVoters(ofSnapshot: state.members) {
@@ -77,5 +85,19 @@ struct BackupCreate: AsyncParsableCommand {
     Output.write(
       "backup \(backup.id) of timeline \(timeline) created: revision \(revision), \(ByteCount.text(backup.storedBytes))\n"
     )
+  }
+
+  private static func download(
+    from client: StoreClient, to file: BackupFile, _ meter: ProgressMeter
+  )
+    async throws
+  {
+    var received: Int64 = 0
+    for try await chunk in client.snapshot() {
+      try file.write(chunk.bytes)
+      received += Int64(chunk.bytes.count)
+      meter.show(received, of: received &+ Int64(clamping: chunk.remainingBytes))
+    }
+    try file.finish()
   }
 }

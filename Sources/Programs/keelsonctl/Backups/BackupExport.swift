@@ -10,11 +10,13 @@ struct BackupExport: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "export",
     abstract: "Writes a state from a backup target to a snapshot file, which etcdutl reads.",
-    usage: "keelsonctl backup export --target <url> [options] <filename>",
+    usage: "keelsonctl backup export --backup-target <url> [options] <filename>",
     discussion: """
       The file has no history, and is neither compressed nor encrypted.
       """,
-    examples: ["keelsonctl backup export --target s3://backups/prod --key-file key backup.db"])
+    examples: [
+      "keelsonctl backup export --backup-target s3://backups/prod --backup-key-file key backup.db"
+    ])
 
   @OptionGroup var source: RestorePointOptions
 

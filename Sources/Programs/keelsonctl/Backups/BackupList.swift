@@ -9,12 +9,12 @@ struct BackupList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list",
     abstract: "Shows the full backups in a target, and the times that can be restored.",
-    usage: "keelsonctl backup list --target <url> [options]",
+    usage: "keelsonctl backup list --backup-target <url> [options]",
     discussion: """
       The command needs no key. A range ends with its last change: an idle store uploads nothing. \
       Ranges leave out what is missing, and what the leader could not read. 'backup verify' reads everything.
       """,
-    examples: ["keelsonctl backup list --target s3://backups/prod -w json"])
+    examples: ["keelsonctl backup list --backup-target s3://backups/prod -o json"])
 
   @OptionGroup var archive: ArchiveOptions
   @OptionGroup(title: "Global options") var global: GlobalOptions

@@ -10,25 +10,27 @@ struct BackupPrune: AsyncParsableCommand {
     commandName: "prune",
     abstract: "Deletes old backups, one backup, or a whole timeline.",
     usage: """
-      keelsonctl backup prune --target <url> [--timeline <id>] --retention <count|age> [--thinning <rules>]
-             keelsonctl backup prune --target <url> --backup <id>
-             keelsonctl backup prune --target <url> --timeline <id> --all
+      keelsonctl backup prune --backup-target <url> [--timeline <id>] --backup-retention <count|age> [--backup-thinning <rules>]
+             keelsonctl backup prune --backup-target <url> --backup <id>
+             keelsonctl backup prune --backup-target <url> --timeline <id> --all
       """,
     discussion: """
       A cluster prunes its own timeline after each backup. Use this command for manual backups, \
       which retention never deletes, and for the timelines that restores have left behind. It \
       shows what it would delete, and asks first.
       """,
-    examples: ["keelsonctl backup prune --target s3://backups/prod --retention 336h"])
+    examples: ["keelsonctl backup prune --backup-target s3://backups/prod --backup-retention 14d"])
 
   @OptionGroup var archive: ArchiveOptions
 
   @Option(
-    valueName: "count|age",
-    help: "Keep this many scheduled backups, or this much time before the newest, such as 336h.")
+    name: .customLong("backup-retention"), valueName: "count|age",
+    help: "Keep this many scheduled backups, or this much time before the newest, such as 14d.")
   var retention: String?
 
-  @Option(valueName: "rules", help: "Also keep older ones, as in hourly=24,daily=7,weekly=4.")
+  @Option(
+    name: .customLong("backup-thinning"), valueName: "rules",
+    help: "Also keep older ones, as in hourly=24,daily=7,weekly=4.")
   var thinning: String?
 
   @Option(valueName: "id", help: "Delete this full backup.")
@@ -48,7 +50,7 @@ struct BackupPrune: AsyncParsableCommand {
   func run() async throws {
     let policy = try policy()
     guard [policy != nil, backup != nil, all].count(where: \.self) == 1 else {
-      throw Failure.badArguments("backup prune needs one of --retention, --backup and --all")
+      throw Failure.badArguments("backup prune needs one of --backup-retention, --backup and --all")
     }
     if all, archive.timeline == nil { throw Failure.badArguments("--all needs --timeline") }
     let opened = try archive.open()
@@ -114,7 +116,7 @@ struct BackupPrune: AsyncParsableCommand {
 
   private func policy() throws(Failure) -> RetentionPolicy? {
     guard let retention else {
-      if thinning != nil { throw .badArguments("--thinning needs --retention") }
+      if thinning != nil { throw .badArguments("--backup-thinning needs --backup-retention") }
       return nil
     }
     guard
@@ -122,11 +124,13 @@ struct BackupPrune: AsyncParsableCommand {
         retention, seconds: GoSyntax.duration(retention)?.components.seconds)
     else {
       throw .badArguments(
-        "--retention \"\(retention)\" is neither a number of backups nor a duration such as 336h")
+        "--backup-retention \"\(retention)\" is neither a number of backups nor a duration such as 14d"
+      )
     }
     guard let policy = RetentionPolicy(parsed, thinning: thinning ?? "") else {
       throw .badArguments(
-        "--thinning must be like hourly=24,daily=7,weekly=4, and needs a --retention other than 0")
+        "--backup-thinning must be like hourly=24,daily=7,weekly=4, and needs a --backup-retention other than 0"
+      )
     }
     return policy
   }

@@ -8,19 +8,21 @@ struct BackupRestore: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "restore",
     abstract: "Creates a data directory from a backup target, at any moment that it covers.",
-    usage: "keelsonctl backup restore --target <url> --data-dir <dir> [options]",
+    usage: "keelsonctl backup restore --backup-target <url> --data-dir <dir> [options]",
     discussion: """
       The new directory belongs to a new cluster, which starts a new timeline. So it can use the \
       same target, and never changes the backups that it came from. To restore a cluster of \
       several members, run this command for each of them with the same flags, and then start them \
-      together. If the original still runs, give --to-revision, so that all get the same state.
+      together. If the original still runs, give --revision, so that all get the same state.
 
-      In a shell that has read the member's settings, the command takes the members, the log \
-      directory and the encryption keys from them. It stops if they do not fit the backup.
+      On a member's machine, the command takes the target, the members, the log directory and the \
+      keys from the member's settings. It stops if they do not fit the backup.
+
+      \(RestoreAdvice.help)
       """,
     examples: [
-      "keelsonctl backup restore --target s3://backups/prod --data-dir data",
-      "keelsonctl backup restore --target file:///b --data-dir data --to-time 10m",
+      "keelsonctl backup restore --backup-target s3://backups/prod --data-dir data",
+      "keelsonctl backup restore --backup-target file:///b --data-dir data --at 10m",
     ])
 
   @OptionGroup var source: RestorePointOptions
@@ -40,7 +42,8 @@ struct BackupRestore: AsyncParsableCommand {
     Output.writeError(
       "reading the full backup \(plan.base.id) and \(counted(plan.segments.count, "segment")) of timeline \(plan.base.timeline),"
         + " \(ByteCount.text(plan.storedBytes))\n")
-    let (reader, meter) = (ArchiveReader(plan, in: archive), ProgressMeter(logsProgress: true))
+    let reader = ArchiveReader(plan, in: archive)
+    let meter = ProgressMeter(logsProgress: true)
     _ = TerminationSignals()
     reader.detachesCopy = true
     reader.progress = {
@@ -68,7 +71,7 @@ struct BackupRestore: AsyncParsableCommand {
       let isPastBackup = reader.revision > plan.base.position.revision.next
       let hint =
         isPastBackup
-        ? "use --to-revision \(reader.revision.rawValue - 1) for the state before it"
+        ? "use --revision \(reader.revision.rawValue - 1) for the state before it"
         : "--backup selects another full backup"
       throw Failure(.error, "\(failure); \(hint)")
     }
@@ -79,6 +82,6 @@ struct BackupRestore: AsyncParsableCommand {
       Output.writeError(
         "warning: this machine's clock is behind the backup; correct it before the member starts\n")
     }
-    member.printNotes(options, saved, level: level)
+    member.printAdvice(options, saved, level: level)
   }
 }

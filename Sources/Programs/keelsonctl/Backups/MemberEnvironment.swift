@@ -2,7 +2,7 @@ internal import Glibc
 internal import KeelsonDescriptors
 internal import KeelsonMember
 
-/// The settings of a member, in a shell that has read its `keelson.env`.
+/// What a member's settings mean for a restore.
 struct MemberEnvironment {
   private let variables: [String: String]
 
@@ -35,6 +35,12 @@ struct MemberEnvironment {
       guard let last = parts.popLast() else { return path }
       missing.insert(last, at: 0)
     }
+  }
+
+  /// Whether systemd runs on this machine, and the directory is that of the unit.
+  var isService: Bool {
+    let isOfUnit = self["DATA_DIR"] ?? ClusterPlan.serviceData == ClusterPlan.serviceData
+    return unsafe isOfUnit && access("/run/systemd/system", F_OK) == 0
   }
 
   var logDirectory: String? { self["WAL_DIR"] }

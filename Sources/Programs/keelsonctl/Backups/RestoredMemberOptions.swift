@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import KeelsonDescriptors
 internal import KeelsonEncryption
+internal import KeelsonLinuxEnvironment
 internal import KeelsonMember
 internal import KeelsonPrimitives
 
@@ -130,8 +131,11 @@ struct RestoredMemberOptions: ParsableArguments {
     _ options: RestoreOptions, _ body: (KeyCheck) throws -> RestoreResult
   ) throws -> RestoreResult {
     // A pod of the chart has no way to add a flag.
-    let skips = skipKeyCheck || Session.environment["KEELSONCTL_SKIP_KEY_CHECK"] == "true"
-    let check = KeyCheck(skips ? .none : try encryption.keys())
+    let skips = skipKeyCheck || Subprocess.environment["KEELSONCTL_SKIP_KEY_CHECK"] == "true"
+    // The keys of this machine's member say nothing about a copy for another place.
+    let isOwn = MemberEnvironment(of: directory) != nil
+    let environment = isOwn ? Session.environment : Subprocess.environment
+    let check = KeyCheck(skips ? .none : try encryption.keys(environment: environment))
     FileModes.restrict()
     do {
       let paths = [directory + "/member", directory + "/member.new"]
@@ -149,62 +153,13 @@ struct RestoredMemberOptions: ParsableArguments {
     }
   }
 
-  /// Prints what the user must know before starting the member.
-  func printNotes(
+  func printAdvice(
     _ options: RestoreOptions, _ saved: RestoredMembership.Saved, level: FeatureLevel?
   ) {
-    let isDecided = options.initialMembers.count > 1
-    if let voters = isDecided ? VoterList(options.initialMembers) : membership?.flags {
-      Output.writeError(
-        "the new cluster has \(counted(voters.members.count, "voter")): \(voters)\n")
-    }
-    let isUnchecked =
-      membership.map { !$0.areFounders($0.flags, of: saved) } ?? (saved.ids.count > 1)
-    if saved.voters == nil, initialCluster == nil, isUnchecked {
-      Output.writeError(Self.uncheckedWarning)
-    }
-    if isDecided {
-      // With --name, the IDs derive from the token, so the same voters can be another cluster.
-      Output.writeError(
-        "note: all machines must print the same revision and voters, and use the same release\n"
-          + "note: all machines with this note must print the same cluster ID;"
-          + " give --name on all of them or on none\n")
-    } else {
-      Output.writeError(
-        "note: the first start takes the members of the new cluster, and so its IDs, from the server's flags\n"
-      )
-      if let voters = saved.voters, voters.members.count > 1 {
-        Output.writeError(
-          "note: check their --initial-cluster; the backup's voters are \(voters)\n")
-      }
-    }
-    if let level, level < .newest {
-      Output.writeError("note: the store stays at feature level \(level); see 'upgrade status'\n")
-    } else if level == nil {
-      Output.writeError(
-        "note: the source tells no feature level, so the store gets level \(FeatureLevel.newest);"
-          + " to run an earlier release on it, restore with that release\n")
-    }
-    if options.jumpsAtStart {
-      Output.writeError(
-        "note: the cluster raises the revision at its first start, above all that clients have seen\n"
-      )
-    }
-    Output.writeError(Self.revocationWarning)
+    let advice = RestoreAdvice(
+      directory: directory, options: options, saved: saved, membership: membership,
+      hasInitialCluster: initialCluster != nil,
+      isService: MemberEnvironment(of: directory)?.isService == true, level: level)
+    Output.writeError(advice.text)
   }
-
-  private static let uncheckedWarning = """
-    warning: the backup lists no voters, so the members were not checked. If any were ever added or replaced,
-      restore again on all machines with the same --initial-cluster. Otherwise one may serve alone.
-
-    """
-
-  private static let revocationWarning = """
-    warning: credentials that were revoked after this data was saved are valid again. Before clients connect, repeat:
-      - keelsonctl kube revoke, and keelsonctl kube rotate-token-key --keep 0
-      - keelsonctl kube rotate-ca, and then the same with --finish
-      - deletions of ServiceAccounts, token Secrets and RBAC bindings, and changes of roles
-      - changes of etcd users, passwords and roles, and keelsonctl auth enable
-
-    """
 }

@@ -112,7 +112,7 @@ struct SetupFolder {
   }
 
   private static func installedPath(of name: String) -> String? {
-    let paths = (Session.environment["PATH"] ?? "").split(separator: ":").map { "\($0)/\(name)" }
+    let paths = (Subprocess.environment["PATH"] ?? "").split(separator: ":").map { "\($0)/\(name)" }
     return paths.first {
       $0.hasPrefix("/") && fitsUnit($0) && (unsafe Glibc.access($0, X_OK) == 0)
     }

@@ -70,7 +70,7 @@ struct AuthStatus: AsyncParsableCommand {
     commandName: "status",
     abstract: "Shows whether authentication is enabled.",
     usage: "keelsonctl auth status",
-    examples: ["keelsonctl auth status -w json"])
+    examples: ["keelsonctl auth status -o json"])
 
   @Argument(help: .hidden)
   var words: [String] = []

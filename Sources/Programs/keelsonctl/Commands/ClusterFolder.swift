@@ -46,12 +46,7 @@ struct ClusterFolder {
 
   /// Returns one of a member's settings, by its name without `KEELSON_`.
   func setting(_ name: String, of member: String) -> String? {
-    let label = "KEELSON_\(name)="
-    let text = Descriptor.contents(of: "\(folder)/\(member)/keelson.env") ?? []
-    let lines = String(decoding: text, as: UTF8.self).split(whereSeparator: \.isNewline)
-    return lines.last { $0.hasPrefix(label) }.map {
-      String($0.dropFirst(label.count).filter { $0 != "\"" })
-    }
+    EnvironmentFile.variables(at: "\(folder)/\(member)/keelson.env")?["KEELSON_" + name]
   }
 
   /// Returns the member's configuration directory on its machine; nil if that is the one in this folder.

@@ -314,7 +314,7 @@ struct ClusterPlan {
     lines += [
       "",
       "To check the cluster:",
-      "  \(command(at: members.map(\.clientURL))) endpoint status -w table",
+      "  \(command(at: members.map(\.clientURL))) endpoint status -o table",
       "On \(members[0].host), you can also use kubectl:",
       "  kubectl --kubeconfig \(data(of: members[0]))/kube/admin.kubeconfig get namespaces",
       "",

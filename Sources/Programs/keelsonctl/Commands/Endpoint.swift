@@ -13,7 +13,7 @@ struct Endpoint: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "endpoint",
     abstract: "Shows the state of servers.",
-    examples: ["keelsonctl endpoint status --cluster -w table"],
+    examples: ["keelsonctl endpoint status --cluster -o table"],
     subcommands: [EndpointHashKV.self, EndpointHealth.self, EndpointStatus.self])
 }
 
@@ -65,7 +65,7 @@ struct EndpointStatus: AsyncParsableCommand {
     commandName: "status",
     abstract: "Shows the version, size, leader and Raft index of each endpoint.",
     usage: "keelsonctl endpoint status [options]",
-    examples: ["keelsonctl endpoint status -w table"])
+    examples: ["keelsonctl endpoint status -o table"])
 
   @OptionGroup var cluster: ClusterArguments
 

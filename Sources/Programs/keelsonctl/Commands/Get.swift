@@ -101,7 +101,7 @@ struct Get: AsyncParsableCommand {
     examples: [
       "keelsonctl get /config/mode",
       "keelsonctl get --prefix /config/ --keys-only",
-      "keelsonctl get --prefix /config/ --rev 17 -w json",
+      "keelsonctl get --prefix /config/ --rev 17 -o json",
     ])
 
   @OptionGroup var arguments: GetArguments

@@ -6,7 +6,7 @@ struct LeaseList: AsyncParsableCommand {
     commandName: "list",
     abstract: "Lists all leases.",
     usage: "keelsonctl lease list",
-    examples: ["keelsonctl lease list -w json"])
+    examples: ["keelsonctl lease list -o json"])
 
   @Argument(help: .hidden)
   var words: [String] = []

@@ -6,7 +6,7 @@ struct MemberCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "member",
     abstract: "Shows, adds, removes and promotes the members of the cluster.",
-    examples: ["keelsonctl member list -w table"],
+    examples: ["keelsonctl member list -o table"],
     subcommands: [
       MemberAdd.self, MemberList.self, MemberPromote.self, MemberRemove.self, MemberUpdate.self,
     ])
@@ -20,7 +20,7 @@ struct MemberList: AsyncParsableCommand {
     discussion: """
       In the simple format: ID, status, name, peer addresses, client addresses, is learner.
       """,
-    examples: ["keelsonctl member list -w table"])
+    examples: ["keelsonctl member list -o table"])
 
   @Option(valueName: "l|s", help: "l: linearizable, s: serializable.")
   var consistency = "l"

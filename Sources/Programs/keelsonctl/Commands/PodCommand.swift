@@ -36,7 +36,7 @@ struct PodStart: AsyncParsableCommand {
     }
     // PID 1 of a container ignores signals for which it has no handler.
     for number in [SIGTERM, SIGINT] { signal(number) { _exit(128 + $0) } }
-    let environment = Session.environment
+    let environment = Subprocess.environment
     let connection = try Settings(global, environment: environment)
     let flags = Array(words.dropFirst())
     // Tells the member that its --initial-cluster is computed at each start, and cannot go stale.
@@ -78,7 +78,7 @@ struct PodReady: AsyncParsableCommand {
 
   func run() async throws {
     guard !words.isEmpty else { throw Failure.badArguments("pod ready requires a URL") }
-    let timeout = try Settings(global, environment: Session.environment).commandTimeout
+    let timeout = try Settings(global, environment: Subprocess.environment).commandTimeout
     for word in words {
       let url = try MemberURL(word)
       // A Service routes to a pod only some time after it has become ready.

@@ -24,8 +24,7 @@ struct SnapshotRestore: AsyncParsableCommand {
       that is newer than the snapshot, you can keep revisions and history with \
       --bump-revision 0 --mark-compacted=false.
 
-      Credentials that were revoked after the snapshot was taken are valid again. The command \
-      lists what to repeat.
+      \(RestoreAdvice.help)
 
       Example:
         keelsonctl snapshot restore backup.db --data-dir ./data
@@ -62,7 +61,8 @@ struct SnapshotRestore: AsyncParsableCommand {
     let saved: RestoredMembership.Saved
     let level: FeatureLevel?
     do {
-      let source = try source()
+      let meter = ProgressMeter()
+      let source = Self.showingProgress(of: try source(), on: meter)
       level = try source.level()
       let voters = SavedVoters(ofSnapshot: source.members)
       saved = .init(
@@ -70,7 +70,9 @@ struct SnapshotRestore: AsyncParsableCommand {
       )
       try member.chooseMembers(&options, saved)
       result = try member.create(options) { check in
-        try DataDirectory.create(at: directory, from: check.inspecting(source), options: options)
+        defer { meter.clear() }
+        return try DataDirectory.create(
+          at: directory, from: check.inspecting(source), options: options)
       }
     } catch let error as SnapshotError {
       throw Failure(.error, "\(words[0]): \(error)")
@@ -81,7 +83,22 @@ struct SnapshotRestore: AsyncParsableCommand {
       "restored \(result.records) records\(replayed) at revision \(result.revision) to"
         + " \(directory), "
         + "member \(result.member) of cluster \(result.cluster)\n")
-    member.printNotes(options, saved, level: level)
+    member.printAdvice(options, saved, level: level)
+  }
+
+  private static func showingProgress(of source: RestoreSource, on meter: ProgressMeter)
+    -> RestoreSource
+  {
+    var shown = source
+    shown.forEachRecord = { body in
+      var count = 0
+      try source.forEachRecord { record in
+        count += 1
+        meter.show("restoring record \(count)")
+        return try body(record)
+      }
+    }
+    return shown
   }
 
   private func source() throws -> RestoreSource {

@@ -8,7 +8,7 @@ struct SnapshotStatusCommand: AsyncParsableCommand {
     commandName: "status",
     abstract: "Shows the hash, revision, number of keys and size of a snapshot file.",
     usage: "keelsonctl snapshot status <filename>",
-    examples: ["keelsonctl snapshot status backup.db -w table"])
+    examples: ["keelsonctl snapshot status backup.db -o table"])
 
   @Argument(help: ArgumentHelp("The file.", valueName: "filename"), completion: .file())
   var words: [String] = []

@@ -104,7 +104,7 @@ struct Watch: AsyncParsableCommand {
       try await InteractiveWatch(session: session).run()
       return
     }
-    let request = try arguments.request(environment: Session.environment)
+    let request = try arguments.request(environment: Subprocess.environment)
     let session = try Session(global)
     let printer = WatchPrinter(session: session, command: arguments.command)
     try await printer.follow(session.client.watch(request))
@@ -167,7 +167,7 @@ struct WatchPrinter: Sendable {
 
   /// Writes bytes to a new temporary file that only this user can read.
   private static func file(of bytes: Bytes) throws(Failure) -> String {
-    let folder = Session.environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/tmp"
+    let folder = Subprocess.environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/tmp"
     guard let file = AtomicFile(stem: folder + "/keelsonctl-watch") else {
       throw Failure.ofSystem(folder)
     }

@@ -13,21 +13,24 @@ struct Export: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "export",
     abstract: "Writes objects to a folder, as clean manifests.",
-    usage: "keelsonctl export -o <dir> [options] [<kind> ...]",
+    usage: "keelsonctl kube export --out <dir> [options] [<kind> ...]",
     discussion: """
       Each object becomes NAMESPACE/RESOURCE/NAME.yaml, without status and server fields. \
       Cluster-scoped objects go to _cluster, with -A or if you name their kind. Owned objects \
       and runtime state are left out. If an object cannot be read, nothing is written.
       """,
     examples: [
-      "keelsonctl export -o shop -n shop --include-secrets",
-      "keelsonctl export -o all -A --exclude 'kube-*' --kubeconfig admin.kubeconfig",
-      "keelsonctl export -o web deployments,services -l app=web",
+      "keelsonctl kube export --out shop -n shop --include-secrets",
+      "keelsonctl kube export --out all -A --exclude 'kube-*'",
+      "keelsonctl kube export --out web deployments,services -l app=web",
     ])
 
   @Option(
-    name: [.customShort("o"), .long], valueName: "dir",
-    help: "A new folder, or one with only hidden files.", completion: .directory)
+    valueName: "dir", help: "A new folder, or one with only hidden files.", completion: .directory)
+  var out: String?
+
+  /// The released name of `--out`. In all other commands it selects a format.
+  @Option(name: [.customShort("o"), .long], parsing: .unconditional, help: .hidden)
   var output: String?
 
   @OptionGroup var scope: NamespaceOptions
@@ -51,8 +54,23 @@ struct Export: AsyncParsableCommand {
   @OptionGroup var manifests: ManifestOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
+  private func folderName() throws(Failure) -> String {
+    guard let name = out ?? output else {
+      throw .badArguments("export command needs a folder: --out")
+    }
+    if let output, out != nil {
+      throw .badArguments("export always writes YAML files: leave out -o \(output)")
+    }
+    if out == nil, ["yaml", "json", "name", "wide"].contains(name) {
+      Output.writeError(
+        "Warning: in export, -o names a folder, so the files go to ./\(name). To print objects,"
+          + " use 'keelsonctl kube get KIND -o \(name)'\n")
+    }
+    return name
+  }
+
   func run() async throws {
-    guard let output else { throw Failure.badArguments("export command needs a folder: -o") }
+    let output = try folderName()
     try scope.check()
     let labels: LabelSelector?
     do throws(SelectionError) {
@@ -62,7 +80,7 @@ struct Export: AsyncParsableCommand {
     let source = try await source.open(global, or: manifests, in: scope.namespace)
     if includeSecrets, source.traits.masksSecrets {
       throw Failure.badArguments(
-        "the history of the Kubernetes API masks Secrets: give --snapshot or --target")
+        "the history of the Kubernetes API masks Secrets: give --snapshot or --backup-target")
     }
 
     var report = ExportReport()

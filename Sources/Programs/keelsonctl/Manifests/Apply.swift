@@ -11,7 +11,7 @@ struct Apply: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "apply",
     abstract: "Applies Kubernetes manifests, all or nothing if you wish.",
-    usage: "keelsonctl apply [options] -f <file|folder|->",
+    usage: "keelsonctl kube apply [options] -f <file|folder|->",
     discussion: """
       The order of the objects in the files does not matter. If some have errors, the exit code is \
       1, and the others are written, unless --atomic is given. A member checks each object against \
@@ -32,10 +32,10 @@ struct Apply: AsyncParsableCommand {
       single objects.
       """,
     examples: [
-      "keelsonctl apply -f shop.yaml",
-      "keelsonctl apply -R -f manifests/ --atomic --kubeconfig ~/.kube/config",
-      "keelsonctl apply -k overlays/production --applyset shop --prune --wait",
-      "kubectl create ns shop --dry-run=client -o yaml | keelsonctl apply -f -",
+      "keelsonctl kube apply -f shop.yaml",
+      "keelsonctl kube apply -R -f manifests/ --applyset shop --prune",
+      "keelsonctl kube apply -k overlays/production --applyset shop --prune --wait",
+      "helm template shop ./chart | keelsonctl kube apply -f -",
     ])
 
   @OptionGroup var input: InputOptions
@@ -58,14 +58,10 @@ struct Apply: AsyncParsableCommand {
   @Option(valueName: "number", help: "How many objects to write at the same time.")
   var concurrency = "16"
 
-  @Argument(help: .hidden)
-  var words: [String] = []
-
   @OptionGroup var server: ServerOptions
-  @OptionGroup(title: "Global options") var global: GlobalOptions
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    try words.require(count: 0, or: "apply command accepts no arguments: name files with -f")
     guard let concurrency = Int(concurrency), (1...1024).contains(concurrency) else {
       throw Failure.badArguments("--concurrency must be a number from 1 to 1024")
     }
@@ -80,7 +76,7 @@ struct Apply: AsyncParsableCommand {
 
     let files = try input.files(for: "apply")
     let suffix = dryRun ? " (dry run)" : ""
-    let target = try await server.open(global.connection, for: dryRun ? nil : .unconfirmed)
+    let target = try await server.open(global, for: dryRun ? nil : .unconfirmed)
     try await input.skippedSubfolders(for: "apply", besides: files)?
       .check(applying: files, query, to: target)
 
@@ -96,7 +92,7 @@ struct Apply: AsyncParsableCommand {
 
     guard let duration, let applied = report.applied else { return }
     // A source that has listed CRDs stays at that revision.
-    let kinds = try await server.open(global.connection).kinds()
+    let kinds = try await server.open(global).kinds()
     try await AwaitedVersion(
       result, of: .apply(prunes: pruning.prune), from: before, query, in: target
     )

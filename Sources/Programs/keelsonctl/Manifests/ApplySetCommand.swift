@@ -10,7 +10,7 @@ struct ApplySetCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "applyset",
     abstract: "Lists, inspects and deletes apply sets.",
-    examples: ["keelsonctl applyset list -A", "keelsonctl applyset status shop"],
+    examples: ["keelsonctl kube applyset list -A", "keelsonctl kube applyset status shop"],
     subcommands: [ApplySetList.self, ApplySetStatus.self, ApplySetDelete.self])
 }
 
@@ -29,11 +29,12 @@ struct ApplySetOptions: ParsableArguments {
 
   @OptionGroup var server: ServerOptions
 
-  func open(_ global: GlobalOptions, for change: Change? = nil) async throws -> any ObjectSource {
+  func open(_ global: ConnectionOptions, for change: Change? = nil) async throws -> any ObjectSource
+  {
     if let output, output != "json" {
       throw Failure(.badFeature, "unsupported output format \"\(output)\": there is only json")
     }
-    return try await server.open(global.connection, for: change)
+    return try await server.open(global, for: change)
   }
 
   func sets(in source: any ObjectSource) async throws -> [Value] {
@@ -81,11 +82,11 @@ struct ApplySetList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list",
     abstract: "Lists apply sets, with their last versions.",
-    usage: "keelsonctl applyset list [options]",
-    examples: ["keelsonctl applyset list -A"])
+    usage: "keelsonctl kube applyset list [options]",
+    examples: ["keelsonctl kube applyset list -A"])
 
   @OptionGroup var options: ApplySetOptions
-  @OptionGroup(title: "Global options") var global: GlobalOptions
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
     let sets = try await options.sets(in: options.open(global))
@@ -101,19 +102,18 @@ struct ApplySetStatus: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "status",
     abstract: "Shows a set's version, and each member's readiness and drift.",
-    usage: "keelsonctl applyset status [options] <name>",
-    examples: ["keelsonctl applyset status shop -o json"])
+    usage: "keelsonctl kube applyset status [options] <name>",
+    examples: ["keelsonctl kube applyset status shop -o json"])
 
-  @Argument(help: .hidden)
-  var words: [String] = []
+  @OptionGroup var applySet: ApplySetName
 
   @OptionGroup var options: ApplySetOptions
-  @OptionGroup(title: "Global options") var global: GlobalOptions
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    try words.require(count: 1, or: "applyset status command needs the name of one set")
+    let name = try applySet.name(for: "applyset status")
     let source = try await options.open(global)
-    var query = try await options.query(for: words[0], in: source)
+    var query = try await options.query(for: name, in: source)
     query["view"] = "status"
     let report = try await source.report(query)
     let set = report["set"] ?? .emptyObject
@@ -165,15 +165,14 @@ struct ApplySetDelete: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "delete",
     abstract: "Prunes all members of a set and deletes it, all or nothing.",
-    usage: "keelsonctl applyset delete [options] <name>",
+    usage: "keelsonctl kube applyset delete [options] <name>",
     discussion: """
       It shows what it would delete, and asks. What --prune would keep stays, and leaves the set. \
       The set's versions are deleted too, so no rollback can undo this. No deletion hook runs.
       """,
-    examples: ["keelsonctl applyset delete shop --dry-run"])
+    examples: ["keelsonctl kube applyset delete shop --dry-run"])
 
-  @Argument(help: .hidden)
-  var words: [String] = []
+  @OptionGroup var applySet: ApplySetName
 
   @Flag(help: "Only show what would be deleted.")
   var dryRun = false
@@ -185,15 +184,15 @@ struct ApplySetDelete: AsyncParsableCommand {
   var pruneContents = false
 
   @OptionGroup var options: ApplySetOptions
-  @OptionGroup(title: "Global options") var global: GlobalOptions
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    try words.require(count: 1, or: "applyset delete command needs the name of one set")
+    let name = try applySet.name(for: "applyset delete")
     if options.output != nil, !yes, !dryRun {
       throw Failure.badArguments("--output needs --yes or --dry-run")
     }
     let target = try await options.open(global, for: dryRun ? nil : yes ? .confirmed : .unconfirmed)
-    var query = try await options.query(for: words[0], in: target)
+    var query = try await options.query(for: name, in: target)
     // An apply while the user reads the preview must not be deleted unseen.
     let current = try await target.versions(query).last?.number ?? 0
     query["expectedVersion"] = "\(current)"
@@ -201,22 +200,25 @@ struct ApplySetDelete: AsyncParsableCommand {
     query["pruneContents"] = "\(pruneContents)"
 
     if dryRun || !yes {
-      try await delete(query.merging(["dryRun": "All"]) { $1 }, in: target, suffix: " (dry run)")
+      let preview = query.merging(["dryRun": "All"]) { $1 }
+      try await delete(name, preview, in: target, suffix: " (dry run)")
       if dryRun { return }
       let namespace = query["namespace"] ?? target.traits.namespace
       try Confirmation.ask(
-        "Delete \(words[0]) in \(namespace), with these objects and all its versions?")
+        "Delete \(name) in \(namespace), with these objects and all its versions?")
     }
-    try await delete(query, in: target, suffix: "")
+    try await delete(name, query, in: target, suffix: "")
   }
 
-  private func delete(_ query: ObjectSource.Query, in target: any ObjectSource, suffix: String)
+  private func delete(
+    _ name: String, _ query: ObjectSource.Query, in target: any ObjectSource, suffix: String
+  )
     async throws
   {
     let report = ApplyReport(suffix: suffix, listsObjects: options.output == nil)
     let result = try await target.apply([], query, report: report)
     try result.summary.checkAtomic()
     if options.output != nil { return ApplySetOptions.print(json: result.response) }
-    Output.write("\(result.summary.pruned ?? 0) pruned; apply set \(words[0]) deleted\(suffix)\n")
+    Output.write("\(result.summary.pruned ?? 0) pruned; apply set \(name) deleted\(suffix)\n")
   }
 }

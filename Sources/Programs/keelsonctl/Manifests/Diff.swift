@@ -17,7 +17,7 @@ struct Diff: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "diff",
     abstract: "Shows what applying Kubernetes manifests would change.",
-    usage: "keelsonctl diff [options] -f <file|folder|->",
+    usage: "keelsonctl kube diff [options] -f <file|folder|->",
     discussion: """
       It makes the same plan as 'apply', and writes nothing. The values of Secrets are hidden. If \
       roles or bindings change, comments at the end say who becomes cluster-admin or can newly \
@@ -25,15 +25,15 @@ struct Diff: AsyncParsableCommand {
       with kubectl, the exit code is 0 without differences, 1 with some, and 2 after an error.
       """,
     examples: [
-      "keelsonctl diff -R -f manifests/ --applyset shop --prune",
-      "keelsonctl diff -f shop.yaml --snapshot yesterday.db",
+      "keelsonctl kube diff -R -f manifests/ --applyset shop --prune",
+      "keelsonctl kube diff -f shop.yaml --snapshot yesterday.db",
     ])
 
   @OptionGroup var input: InputOptions
   @OptionGroup var pruning: PruneOptions
 
   @OptionGroup var source: SourceOptions
-  @OptionGroup(title: "Global options") var global: GlobalOptions
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
     var query = try input.query().merging(pruning.query()) { $1 }
@@ -41,7 +41,7 @@ struct Diff: AsyncParsableCommand {
       "\(pruning.applyset != nil)", "true", "All"
     )
     let files = try input.files(for: "diff")
-    let target = try await source.open(global.connection)
+    let target = try await source.open(global)
     try await input.skippedSubfolders(for: "diff", besides: files)?
       .check(applying: files, query, to: target)
 

@@ -39,6 +39,11 @@ struct InputOptions: ParsableArguments {
       + " warning. ignore: leave them out.")
   var mode = "strict"
 
+  @Argument(
+    help: ArgumentHelp("Further files or folders, as with -f.", valueName: "file"),
+    completion: .file())
+  var paths: [String] = []
+
   /// Returns these flags as parameters of an `AtomicRequest`.
   func query() throws(Failure) -> [String: String] {
     if let namespace, let complaint = NamespaceName.errorMessage(ByteString(namespace)) {
@@ -51,8 +56,8 @@ struct InputOptions: ParsableArguments {
     return [parameter: namespace, "fieldValidation": mode].compactMapValues(\.self)
   }
 
-  /// Returns the values of `-f`, followed by `paths`.
-  func names(for command: String, and paths: [String] = []) throws(Failure) -> [String] {
+  /// Returns the values of `-f`, followed by the arguments.
+  func names(for command: String) throws(Failure) -> [String] {
     let names = filename.flatMap { $0.split(separator: ",").map(String.init) } + paths
     guard !(names + kustomize).isEmpty else {
       throw .badArguments("\(command) command needs a file: -f")

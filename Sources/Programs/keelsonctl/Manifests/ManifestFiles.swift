@@ -1,6 +1,7 @@
 internal import Glibc
 internal import KeelsonDescriptors
 internal import KeelsonDocuments
+internal import KeelsonLinuxEnvironment
 internal import KeelsonManifestRepositories
 internal import KeelsonManifests
 internal import KeelsonPrimitives
@@ -64,7 +65,7 @@ final class SpooledFile: ManifestFile {
 
   init(copying input: Int32, name: String) throws(Failure) {
     self.name = ByteString(name)
-    let folder = Session.environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/tmp"
+    let folder = Subprocess.environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/tmp"
     var path = Array("\(folder)/keelsonctl-XXXXXX".utf8CString)
     descriptor = unsafe path.withUnsafeMutableBufferPointer { unsafe mkstemp($0.baseAddress!) }
     guard descriptor >= 0 else {

@@ -8,19 +8,18 @@ struct Rollback: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "rollback",
     abstract: "Returns an apply set to an earlier version, all or nothing.",
-    usage: "keelsonctl rollback [options] --applyset <name>",
+    usage: "keelsonctl kube rollback [options] <name>",
     discussion: """
       It shows a diff, asks, applies that version's manifests, and prunes the objects that the set has \
       created since. The result is a new version, so a second rollback undoes the first. Ten \
       versions are kept, and the last one that did not fail is always among them.
       """,
     examples: [
-      "keelsonctl rollback --applyset shop --list",
-      "keelsonctl rollback --applyset shop --to 3 --kubeconfig ~/.kube/config",
+      "keelsonctl kube rollback shop --list",
+      "keelsonctl kube rollback shop --to 3",
     ])
 
-  @Option(valueName: "name", help: "The set, as given to 'apply'.")
-  var applyset: String?
+  @OptionGroup var set: ApplySetName
 
   @Option(
     name: [.customShort("n"), .long], valueName: "name",
@@ -50,16 +49,16 @@ struct Rollback: AsyncParsableCommand {
 
   @OptionGroup var waiting: WaitOptions
   @OptionGroup var server: ServerOptions
-  @OptionGroup(title: "Global options") var global: GlobalOptions
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    guard let applyset else { throw Failure.badArguments("rollback command needs --applyset") }
+    let applyset = try set.name(for: "rollback")
     if let to, Int64(to) == nil { throw Failure.badArguments("--to must be a number") }
     let duration = try waiting.duration(isDryRun: dryRun || list)
     var query = ["applySet": applyset, "pruneContents": "\(pruneContents)"]
     query["namespace"] = namespace
     let target = try await server.open(
-      global.connection, for: list || dryRun ? nil : yes ? .confirmed : .unconfirmed)
+      global, for: list || dryRun ? nil : yes ? .confirmed : .unconfirmed)
     let versions = try await target.versions(query)
     guard let current = versions.last?.number else {
       throw Failure(
@@ -90,7 +89,7 @@ struct Rollback: AsyncParsableCommand {
 
     guard let duration else { return }
     // A source that has listed CRDs stays at that revision.
-    let kinds = try await server.open(global.connection).kinds()
+    let kinds = try await server.open(global).kinds()
     let command = VersionWait.Command.rollback(skipsObjects: !skip.isEmpty)
     try await AwaitedVersion(result, of: command, from: versions.last, query, in: target)
       .wait(for: result.objects, kinds: kinds, timeout: duration)

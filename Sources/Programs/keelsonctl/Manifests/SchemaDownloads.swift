@@ -15,7 +15,7 @@ final class SchemaDownloads {
   private static let missingSeconds: Int64 = 600
   private static let redirectsMax = 3
 
-  private let environment = Session.environment
+  private let environment = Subprocess.environment
   private var trust: ServerTrust?
   private var count = 0
 

@@ -14,7 +14,7 @@ struct Validate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "validate",
     abstract: "Validates Kubernetes manifests without a server.",
-    usage: "keelsonctl validate [options] -f <file|folder|->",
+    usage: "keelsonctl kube validate [options] -f <file|folder|->",
     discussion: """
       It runs the server's own code: schemas, defaults, the rules of each kind, CRDs with their \
       CEL rules, LimitRanges, Pod Security and admission policies. Service accounts and \
@@ -27,9 +27,9 @@ struct Validate: AsyncParsableCommand {
       The exit code is 0 if all objects are valid, 1 if some are not, and 2 if it could not run.
       """,
     examples: [
-      "keelsonctl validate -R -f manifests/ --with crds/",
-      "keelsonctl validate -R -f . --schema-location ../CRDs-catalog",
-      "helm template shop ./chart | keelsonctl validate -f - -o junit",
+      "keelsonctl kube validate -R -f manifests/ --with crds/",
+      "keelsonctl kube validate -R -f . --schema-location ../CRDs-catalog",
+      "helm template shop ./chart | keelsonctl kube validate -f - -o junit",
     ])
 
   @OptionGroup var input: InputOptions
@@ -81,12 +81,7 @@ struct Validate: AsyncParsableCommand {
     completion: .list(ValidationFormat.allCases.map { String($0.rawValue) }))
   var output = "text"
 
-  @Argument(
-    help: ArgumentHelp("Further files or folders, as with -f.", valueName: "file"),
-    completion: .file())
-  var paths: [String] = []
-
-  @OptionGroup(title: "Global options") var global: GlobalOptions
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
     guard let format = ValidationFormat(rawValue: ByteString(output)) else {
@@ -102,7 +97,7 @@ struct Validate: AsyncParsableCommand {
     options.skippedKinds = skip.flatMap { $0.split(separator: ",") }.map { ByteString(String($0)) }
     let locations = try SchemaLocations(schemaLocation)
 
-    let names = try input.names(for: "validate", and: paths)
+    let names = try input.names(for: "validate")
     let given = try givenManifests()
     let repository = try reading.read(
       names, kustomizations: input.kustomize, isRecursive: input.recursive,

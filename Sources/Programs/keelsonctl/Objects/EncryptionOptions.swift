@@ -22,12 +22,12 @@ struct EncryptionOptions: ParsableArguments {
   }
 
   /// Reads the configuration, and asks its KMS plugins for their keys. The server's variable stands in for a missing flag.
-  func keys() throws(Failure) -> EncryptionKeys {
+  func keys(environment: [String: String] = Session.environment) throws(Failure) -> EncryptionKeys {
     let prefix = StoragePrefix(ByteString(etcdPrefix))
     // Under `/`, objects could not be told from other keys.
     guard prefix.root.count > 1 else { throw .badArguments("--etcd-prefix must not be /") }
     let variables = ["KEELSONCTL_", "KEELSON_"].compactMap {
-      Session.environment[$0 + "ENCRYPTION_PROVIDER_CONFIG"]
+      environment[$0 + "ENCRYPTION_PROVIDER_CONFIG"]
     }
     guard let path = encryptionProviderConfig ?? variables.first(where: { !$0.isEmpty }),
       !path.isEmpty

@@ -160,7 +160,7 @@ struct KeyUsage {
     lines += unread.map { "Not checked, because it cannot be read: \($0)" }
     if !hasBackups {
       lines.append(
-        "No backup was checked. Earlier ones need the old keys; --target and --snapshot check them."
+        "No backup was checked. Earlier ones need the old keys; --backup-target and --snapshot check them."
       )
     }
     return lines.map { TerminalText.printable($0) + "\n" }.joined()

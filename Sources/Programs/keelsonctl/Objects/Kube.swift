@@ -4,34 +4,16 @@ internal import KeelsonSerialization
 struct Kube: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "kube",
-    abstract: "Reads, deletes and recovers Kubernetes objects in the store.",
+    abstract: "Applies, reads, recovers and reviews Kubernetes objects.",
     discussion: """
-      The commands have the same flags as in kubectl. So -w after 'kube' means --watch.
+      The commands use the etcd API, unless you give --kubeconfig. 'kubectl keelson' has the same \
+      commands, and finds the server as kubectl does.
       """,
-    examples: ["keelsonctl kube get deployments -A"],
-    groupedSubcommands: [
-      CommandGroup(
-        name: "Object",
-        subcommands: [
-          KubeGet.self, KubeDescribe.self, KubeDelete.self, KubeHistory.self, KubeUndo.self,
-          KubeRecover.self, KubeExplain.self, KubeResources.self,
-        ]),
-      CommandGroup(
-        name: "Access review",
-        subcommands: [
-          KubeCan.self, KubeWhoCan.self, KubeRights.self, KubeCheckAccess.self,
-          KubeSuggestRole.self,
-        ]),
-      CommandGroup(
-        name: "Credential",
-        subcommands: [
-          KubeUser.self, KubeUsers.self, KubeRevoke.self, KubeRotateTokenKey.self,
-          KubeRotateCA.self,
-        ]),
-      CommandGroup(
-        name: "Stored value", subcommands: [KubeDecode.self, KubeEncode.self, KubeReencrypt.self]),
-      CommandGroup(name: "Control plane", subcommands: [KubeInitCluster.self, KubePreflight.self]),
-    ])
+    examples: [
+      "keelsonctl kube apply -f shop/ --applyset shop --prune",
+      "keelsonctl kube get deployments -A",
+    ],
+    groupedSubcommands: ObjectCommands.groups)
 }
 
 /// Runs `body`, and converts a `StoreFailure` to a `Failure`.

@@ -50,7 +50,7 @@ struct KubeDecode: AsyncParsableCommand {
   var prefix = false
 
   @Option(valueName: "revision", help: "Show the state at this revision. 0 means the newest.")
-  var rev: Int64 = 0
+  var revision: Int64 = 0
 
   @Argument(help: ArgumentHelp("The key.", valueName: "key"))
   var words: [String] = []
@@ -66,11 +66,11 @@ struct KubeDecode: AsyncParsableCommand {
     guard words.count <= 1 else {
       throw Failure.badArguments("kube decode command takes one key")
     }
-    guard rev >= 0 else { throw Failure.badArguments("--rev must not be negative") }
+    guard revision >= 0 else { throw Failure.badArguments("--revision must not be negative") }
     let keys = try encryption.keys()
     guard let key = words.first.map(ArgumentText.bytes) else {
-      guard snapshot == nil, !prefix, rev == 0 else {
-        throw Failure.badArguments("--snapshot, --prefix and --rev need a key")
+      guard snapshot == nil, !prefix, revision == 0 else {
+        throw Failure.badArguments("--snapshot, --prefix and --revision need a key")
       }
       return try show([StoredPair(input: try Input.readAll(), keys)], format, isOne: true)
     }
@@ -78,13 +78,13 @@ struct KubeDecode: AsyncParsableCommand {
     let pairs: [StoredPair]
     if let snapshot {
       pairs = try StoredPair.find(
-        key, isPrefix: prefix, revision: Revision(rev),
+        key, isPrefix: prefix, revision: Revision(revision),
         in: SnapshotInput(argument: snapshot, .init(skipsHashCheck: skipHashCheck))
       )
     } else {
       let store = KeelsonStore(try Session(global).client, .none)
       pairs = try await StoredPair.find(
-        key, isPrefix: prefix, revision: Revision(rev), in: store)
+        key, isPrefix: prefix, revision: Revision(revision), in: store)
     }
     guard !pairs.isEmpty else {
       let place = snapshot.map { "\($0) holds" } ?? "the store holds"

@@ -13,7 +13,7 @@ struct KubeEncode: AsyncParsableCommand {
     usage: "keelsonctl kube encode [options] < object",
     discussion: """
       The command reads YAML or JSON, and writes to standard output: built-in kinds as protobuf, \
-      all others as JSON. It does not add default values; keelsonctl apply does that. Unknown \
+      all others as JSON. It does not add default values; keelsonctl kube apply does that. Unknown \
       fields are errors, unless you set --drop-unknown.
       """,
     examples: [
@@ -34,13 +34,16 @@ struct KubeEncode: AsyncParsableCommand {
   @Flag(help: "Leave out unknown fields, and report them.")
   var dropUnknown = false
 
-  @Argument(help: .hidden)
+  @Argument(help: ArgumentHelp("The file, as with -f.", valueName: "file"), completion: .file())
   var words: [String] = []
 
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    try words.require(count: 0, or: "kube encode command accepts no arguments: name a file with -f")
+    guard words.count <= (filename == "-" ? 1 : 0) else {
+      throw Failure.badArguments("kube encode command takes one file")
+    }
+    let filename = words.first ?? filename
     guard output == "storage" || ObjectCodec.Form(rawValue: ByteString(output)) != nil else {
       throw Failure(
         .badFeature, "kube encode writes storage, protobuf or json, not \"\(output)\"")

@@ -18,13 +18,13 @@ struct KubeReencrypt: AsyncParsableCommand {
       key, including the cluster's own keys, without changing the object. You can interrupt it, \
       and run it again. If a value cannot be rewritten, the exit code is 1.
 
-      It then looks for old keys in the store's history, and in the backups of --target and \
+      It then looks for old keys in the store's history, and in the backups of --backup-target and \
       --snapshot, which it reads completely.
 
       Example:
         keelsonctl kube reencrypt --encryption-provider-config encryption.yaml
         keelsonctl kube reencrypt --encryption-provider-config encryption.yaml \\
-          --dry-run --target s3://backups/prod
+          --dry-run --backup-target s3://backups/prod
       """)
 
   @Flag(help: "Only count and report.")

@@ -5,14 +5,12 @@ internal import KeelsonPrimitives
 enum KubectlHint {
   private static let change =
     "save the object with 'keelsonctl kube get KIND NAME -o yaml', change the file, and put it back with "
-    + "'keelsonctl apply -f FILE'"
+    + "'keelsonctl kube apply -f FILE'"
 
   private static let commands: [String: String] = [
     "annotate": change, "edit": change, "label": change, "patch": change, "scale": change,
-    "apply": "use 'keelsonctl apply -f FILE'",
-    "create": "use 'keelsonctl apply -f FILE', which creates what does not exist",
-    "diff": "use 'keelsonctl diff -f FILE'",
-    "replace": "use 'keelsonctl apply -f FILE'",
+    "create": "use 'keelsonctl kube apply -f FILE', which creates what does not exist",
+    "replace": "use 'keelsonctl kube apply -f FILE'",
     "wait": "use 'keelsonctl kube get KIND NAME --watch'",
   ]
 
@@ -32,10 +30,10 @@ enum KubectlHint {
   }
 
   /// Returns what to do about an error of a command for objects, if its message does not say.
-  static func advice(for message: String, of command: String) -> String? {
-    guard ["kube", "apply", "diff", "rollback", "applyset", "export"].contains(command),
-      message.contains("etcdserver: user name is empty")
-    else { return nil }
+  static func advice(for message: String, about arguments: [String]) -> String? {
+    guard arguments.first == "kube", message.contains("etcdserver: user name is empty") else {
+      return nil
+    }
     return
       "The etcd API has authentication enabled: give --user or --cert, or use 'kubectl keelson'."
   }
@@ -47,8 +45,11 @@ enum KubectlHint {
       return "there is no command \"kube \(words[1])\": \(hint)"
     }
     let hasKubectlFlag = arguments.prefix { $0 != "--" }.contains {
-      ["--namespace", "--all-namespaces", "--output", "--selector"].contains(
-        $0.prefix { $0 != "=" })
+      let flag = $0.prefix { $0 != "=" }
+      // Both kinds of `get` have --output, but with other formats.
+      let format = OutputFormat(rawValue: String($0.dropFirst(flag.count + 1)))
+      return ["--namespace", "--all-namespaces", "--selector"].contains(flag)
+        || (flag == "--output" && format == nil)
     }
     if words.first == "get", hasKubectlFlag { return forObjects(Array(words.dropFirst())) }
     let isKustomized = arguments.contains {

@@ -9,6 +9,8 @@ enum CommandTree {
     var parent: String
     /// Subcommands with a similar spelling, closest first.
     var similar: [String]
+    /// The commands that have exactly this name, below other parents.
+    var elsewhere: [String] = []
   }
 
   /// Returns the first unknown subcommand if help was requested. Otherwise the parser reports it.
@@ -24,10 +26,12 @@ enum CommandTree {
     return unknownSubcommand(among: rest)
   }
 
-  /// Returns the first word that names a top-level command, also in a malformed command line.
+  /// Returns the first word that names a top-level command or an object command, also in a malformed command line.
   static func command(in arguments: [String]) -> String? {
     let words = (try? ArgumentNormalizer.normalized(arguments)) ?? arguments
-    return words.first { walk([$0]).unknownSubcommand == nil }
+    let names = words.filter { walk([$0]).unknownSubcommand == nil }
+    let isObjectCommand = names.first == "kube" && words.count > 1
+    return isObjectCommand ? words[1] : names.first
   }
 
   /// Returns the first unknown subcommand, starting at the root.
@@ -35,8 +39,21 @@ enum CommandTree {
     let end = walk(words)
     return end.unknownSubcommand.map { word in
       let inner = end.command.configuration.subcommands
-      return UnknownCommand(word: word, parent: end.path, similar: similar(to: word, among: inner))
+      return UnknownCommand(
+        word: word, parent: end.path, similar: similar(to: word, among: inner),
+        elsewhere: paths(to: word))
     }
+  }
+
+  /// Returns the full names of all commands that end with a word, such as `keelsonctl backup restore`.
+  static func paths(to word: String) -> [String] {
+    func paths(below parent: any ParsableCommand.Type, _ path: String) -> [String] {
+      parent.configuration.subcommands.flatMap { command in
+        let path = path + " " + command._commandName
+        return names(of: command).contains(word) ? [path] : paths(below: command, path)
+      }
+    }
+    return paths(below: Keelsonctl.self, "keelsonctl")
   }
 
   /// Removes the global flags if the normalized arguments do not name a leaf command. A command group has no such
@@ -84,9 +101,9 @@ enum CommandTree {
     for word in words {
       let inner = command.configuration.subcommands
       if inner.isEmpty { break }
-      guard let next = inner.first(where: { names(of: $0).contains(word) }) else {
-        return (command, path, word)
-      }
+      let own = inner.first { names(of: $0).contains(word) }
+      guard let next = own ?? (command == Keelsonctl.self ? ObjectCommands.implied(by: word) : nil)
+      else { return (command, path, word) }
       command = next
       path += " " + word
     }

@@ -16,7 +16,8 @@ enum FlagTable {
   /// Command-specific boolean flags.
   static let switches: Set<String> = [
     "atomic", "prune-contents", "ignore-missing-schemas", "list", "wait", "rollback-on-failure",
-    "help", "version", "prefix", "from-key", "range", "prev-kv", "ignore-value", "ignore-lease",
+    "help", "help-all", "version", "prefix", "from-key", "range", "prev-kv", "ignore-value",
+    "ignore-lease",
     "with-cluster", "fail-on-unchecked", "fetch-remote-bases", "render", "only-applied",
     "allow-undefined-variables", "strict-references",
     "remove-drift", "take-ownership", "allow-other-namespaces", "ignore-pods", "resource-names",
@@ -67,7 +68,8 @@ enum FlagTable {
     "to-revision", "to-time", "backup", "retention", "thinning", "encryption-provider-config",
     "kube-ca-file", "kube-ca-key-file", "certificate-authority", "kubeconfig", "context",
     "etcd-prefix", "exclude", "by", "since", "author", "until-revision", "release",
-    "load-restrictor",
+    "load-restrictor", "role", "clusterrole", "backup-target", "backup-key-file",
+    "backup-thinning",
   ]
 
   /// The flags for which an empty value means none, as in etcdctl.

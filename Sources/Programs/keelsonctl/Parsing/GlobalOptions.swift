@@ -5,16 +5,15 @@ struct GlobalOptions: ParsableArguments {
   @OptionGroup var connection: ConnectionOptions
 
   @Option(
-    name: [.customShort("w"), .long], valueName: "format",
+    name: [.customShort("o"), .long], valueName: "format",
     help: "Output format: simple, json, fields, table or protobuf (default: simple).")
-  var writeOut: String?
+  var output: String?
 
   @Flag(inversion: .prefixedNo, help: "Print keys and values as hexadecimal escapes.")
   var hex: Bool?
 }
 
-/// The global flags that configure the connection. The `kube` commands take only these, because `-w` means `--watch`
-/// there.
+/// The global flags that configure the connection. Commands with output formats of their own take only these.
 struct ConnectionOptions: ParsableArguments {
   @Option(valueName: "urls", help: "Endpoints, separated by commas (default: 127.0.0.1:2379).")
   var endpoints: String?

@@ -39,8 +39,9 @@ enum ParseFailure {
     var lines = [
       "unknown command \"\(unknownSubcommand.word)\" for \"\(unknownSubcommand.parent)\""
     ]
-    if !unknownSubcommand.similar.isEmpty {
-      lines += ["", "Did you mean this?"] + unknownSubcommand.similar.map { "\t" + $0 } + [""]
+    let suggestions = unknownSubcommand.elsewhere + unknownSubcommand.similar
+    if !suggestions.isEmpty {
+      lines += ["", "Did you mean this?"] + suggestions.map { "\t" + $0 } + [""]
     }
     return lines + ["Run '\(unknownSubcommand.parent) --help' for usage."]
   }

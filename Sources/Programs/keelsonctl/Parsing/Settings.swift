@@ -1,4 +1,6 @@
 internal import KeelsonClient
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 enum OutputFormat: String, CaseIterable {
   case simple, json, fields, table, protobuf
@@ -18,7 +20,7 @@ struct Settings {
   /// Resolves the settings. Throws `badArguments` or `badFeature` for invalid values.
   init(_ options: GlobalOptions, environment: [String: String]) throws(Failure) {
     try self.init(
-      options.connection, writeOut: options.writeOut, hex: options.hex, environment: environment)
+      options.connection, writeOut: options.output, hex: options.hex, environment: environment)
   }
 
   /// Creates the settings for commands without the global output flags.
@@ -56,10 +58,10 @@ struct Settings {
       try sources.duration("keepalive-timeout", options.keepaliveTimeout) ?? .seconds(6)
     configuration.credentials = try Self.credentials(options, sources)
     configuration.waitsForConnection = false
-    if let bytes = try sources.count("max-request-bytes", options.maxRequestBytes) {
+    if let bytes = try sources.bytes("max-request-bytes", options.maxRequestBytes) {
       configuration.maxRequestBytes = bytes
     }
-    if let bytes = try sources.count("max-recv-bytes", options.maxRecvBytes) {
+    if let bytes = try sources.bytes("max-recv-bytes", options.maxRecvBytes) {
       configuration.maxResponseBytes = bytes
     }
   }
@@ -188,12 +190,12 @@ private struct Sources {
     return duration
   }
 
-  func count(_ name: String, _ flag: String?) throws(Failure) -> Int? {
+  func bytes(_ name: String, _ flag: String?) throws(Failure) -> Int? {
     guard let text = text(name, flag) else { return nil }
-    guard let count = Int(text), count >= 0 else {
-      throw invalid(text, name, "a non-negative integer is expected")
+    guard let bytes = Quantity.bytes(parsing: ByteString(text)), bytes >= 0 else {
+      throw invalid(text, name, "a size such as 1048576, 500Mi or 2G is expected")
     }
-    return count
+    return Int(bytes)
   }
 
   private func invalid(_ text: String, _ name: String, _ reason: String) -> Failure {

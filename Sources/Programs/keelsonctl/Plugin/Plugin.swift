@@ -16,27 +16,10 @@ struct Plugin: ParsableCommand {
       "kubectl keelson history deployment/storefront",
     ],
     version: Keelsonctl.configuration.version,
-    groupedSubcommands: [
-      CommandGroup(
-        name: "Manifest",
-        subcommands: [
-          Validate.self, Diff.self, Apply.self, Rollback.self, ApplySetCommand.self, Export.self,
-        ]),
-      CommandGroup(
-        name: "History",
-        subcommands: [KubeGet.self, KubeHistory.self, KubeUndo.self, KubeRecover.self]),
-      CommandGroup(
-        name: "Access review",
-        subcommands: [KubeWhoCan.self, KubeRights.self, KubeCheckAccess.self, KubeSuggestRole.self]),
-      CommandGroup(name: "Other", subcommands: [Usage.self, UI.self]),
-    ])
+    groupedSubcommands: ObjectCommands.groups)
 
   /// kubectl's global flags. Nil unless the program runs as the plugin.
   @TaskLocal static var flags: KubectlFlags?
-
-  static func command(named name: String) -> (any ParsableCommand.Type)? {
-    configuration.subcommands.first { $0._commandName == name }
-  }
 
   /// Executes one command line, and returns the exit status.
   static func execute(_ arguments: [String]) async -> Int32 {
@@ -72,18 +55,25 @@ struct Plugin: ParsableCommand {
     func firstWord() -> Int? { words.firstIndex { !$0.hasPrefix("-") } }
     if let index = firstWord(), words[index] == "help" { words[index] = "--help" }
     guard let index = firstWord(), words != ["version"] else {
-      if let flag = words.first(where: { !["--help", "--version", "version"].contains($0) }) {
+      if let flag = words.first(where: {
+        !["--help", "--help-all", "--version", "version"].contains($0)
+      }) {
         throw Failure(.error, "\(flag) needs a command; run 'kubectl keelson --help' for usage")
       }
       return nil
     }
 
     let name = words.remove(at: index)
-    guard let command = command(named: name) else {
+    guard let command = ObjectCommands.named(name) else {
+      let paths = CommandTree.paths(to: name)
+      if paths.contains("keelsonctl " + name) { throw refusal(of: [name], words) }
       let unknown = CommandTree.UnknownCommand(
         word: name, parent: "kubectl keelson",
-        similar: CommandTree.similar(to: name, among: configuration.subcommands))
+        similar: CommandTree.similar(to: name, among: ObjectCommands.all), elsewhere: paths)
       throw Failure(.error, ParseFailure.lines(for: unknown).joined(separator: "\n"))
+    }
+    if ObjectCommands.needingEtcdAPI.contains(name), !words.contains("--help") {
+      throw refusal(of: ["kube", name], words)
     }
     // As in kubectl, every command accepts a namespace.
     if command == UI.self || command == KubeSuggestRole.self,
@@ -91,19 +81,33 @@ struct Plugin: ParsableCommand {
     {
       flags.selection.namespace = String(words.remove(at: flag).trimmingPrefix("--namespace="))
     }
-    let isInKube = Kube.configuration.subcommands.contains { $0 == command }
-    return (isInKube ? ["kube", name] : [name]) + words
+    return ["kube", name] + words
+  }
+
+  /// Returns the error for a command that only keelsonctl can run, with its command line there.
+  private static func refusal(of command: [String], _ words: [String]) -> Failure {
+    let kubeconfigFlags: [Substring] = ["--kubeconfig", "--context"]
+    let own = words.filter { !kubeconfigFlags.contains($0.prefix { $0 != "=" }) }
+    let line = ShellCommand(words: ["keelsonctl"] + command + own)
+    let advice = command == ["kube", "delete"] ? "use 'kubectl delete', or run" : "run"
+    return Failure(
+      .error,
+      "\"\(command.last ?? "")\" does not work through the Kubernetes API; \(advice) this on a"
+        + " member's machine:\n  \(line)")
   }
 
   /// Returns a help page or a message with the commands as users of the plugin write them.
   static func worded(_ text: String) -> String {
     guard flags != nil else { return text }
-    let text = text.replacing("keelsonctl help ", with: "kubectl keelson help ")
-    return configuration.subcommands.reduce(text) { text, command in
-      [" ", "\n"].map { command._commandName + $0 }.reduce(text) { text, word in
-        text.replacing("kube " + word, with: word)
-          .replacing("keelsonctl " + word, with: "kubectl keelson " + word)
+    let names = ObjectCommands.all.map { $0._commandName }
+      .filter { !ObjectCommands.needingEtcdAPI.contains($0) }
+    var text = text.replacing("keelsonctl help kube ", with: "kubectl keelson help ")
+    for name in names {
+      for word in [name + " ", name + "\n", name + "'"] {
+        text = text.replacing("keelsonctl kube " + word, with: "kubectl keelson " + word)
+          .replacing("kube " + word, with: word)
       }
     }
+    return text
   }
 }

@@ -50,8 +50,8 @@ struct PluginCompletion {
       return try KubeconfigFiles(selection.path).names(of: flag)
     }
     if flag == "namespace" { return await names(of: "namespaces") }
-    guard var command = positional.first.flatMap(Plugin.command) else {
-      return flag == nil ? Plugin.configuration.subcommands.map { $0._commandName } : nil
+    guard var command = positional.first.flatMap(ObjectCommands.named) else {
+      return flag == nil ? ObjectCommands.all.map { $0._commandName } : nil
     }
 
     let subcommands = command.configuration.subcommands
@@ -71,7 +71,9 @@ struct PluginCompletion {
       return kind?["list"].map { $0.list("values").compactMap(\.string).map(String.init) }
     }
     if current.hasPrefix("-") {
-      let own = arguments.compactMap(longName).filter { !FlagTable.isGlobal("--" + $0) }
+      let own = arguments.filter { $0["shouldDisplay"] != false }.compactMap(longName).filter {
+        !FlagTable.isGlobal("--" + $0)
+      }
       return (own + KubectlFlags.names).map { "--" + $0 }
     }
     return await objects(of: command, after: Array(positional.dropFirst()))
@@ -82,12 +84,12 @@ struct PluginCompletion {
   {
     let kinds = ResourceTable.kubernetes.types.map { String($0.plural) }
     switch command._commandName {
-    case "validate": return nil
+    case "validate", "diff", "apply", "check-access", "encode": return nil
     case "export": return kinds
     case "who-can":
       return given.isEmpty
         ? ["read", "get", "list", "watch", "create", "update", "patch", "delete"] : kinds
-    case "get", "history", "recover":
+    case "get", "describe", "history", "recover":
       if let slash = current.firstIndex(of: "/") {
         return await names(of: String(current[..<slash])).map { current[...slash] + $0 }
       }

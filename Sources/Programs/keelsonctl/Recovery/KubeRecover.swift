@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import KeelsonArchive
 internal import KeelsonAPIMachinery
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
@@ -22,7 +23,7 @@ struct KubeRecover: AsyncParsableCommand {
       cannot be recovered, the command writes the others, and the exit code is 1. If owners return with \
       their dependents, restart kube-controller-manager first: the command refuses otherwise.
 
-      With the etcd API, --target or --snapshot takes the place of --from-backups.
+      With the etcd API, --backup-target or --snapshot takes the place of --from-backups.
       """,
     examples: [
       "keelsonctl kube recover namespace/shop",
@@ -67,13 +68,20 @@ struct KubeRecover: AsyncParsableCommand {
   func run() async throws {
     try scope.check()
     var request = RecoveryRequest()
-    request.moment = try source.moment()
+    request.moment = try source.moment(inOwnBackups: fromBackups)
     request.overwrites = overwrite
     request.isForced = force
     request.showsContents = diff
 
+    var archive = source.archive
+    if let name = source.state.backupName, archive.target != nil {
+      let plan = try archive.open().plan(
+        to: RestorePoint(request.moment), in: archive.timelineID(), from: name)
+      archive.timeline = "\(plan.base.timeline)"
+    }
+
     let run = RecoveryRun(
-      server: source.server, archive: source.archive, snapshot: source.snapshot,
+      server: source.server, archive: archive, snapshot: source.snapshot,
       fromBackups: fromBackups, skipKeyCheck: skipKeyCheck, dryRun: dryRun, yes: yes, global: global
     )
     try await run.run(request, selecting: selecting)

@@ -22,7 +22,7 @@ struct KubeUndo: AsyncParsableCommand {
       others have changed since, marks it with !, and exits with 1.
 
       It uses the store's history since the last compaction. For an older period, give \
-      --from-backups. With the etcd API, --target or --snapshot takes its place.
+      --from-backups. With the etcd API, --backup-target or --snapshot takes its place.
       """,
     examples: [
       "keelsonctl kube undo --since 15m --author ann",
@@ -133,7 +133,7 @@ struct KubeUndo: AsyncParsableCommand {
     let alternatives = [
       (since != nil && revision != nil, "--since and --revision"),
       (until != nil && untilRevision != nil, "--until and --until-revision"),
-      (snapshot != nil && archive.target != nil, "--snapshot and --target"),
+      (snapshot != nil && archive.target != nil, "--snapshot and --backup-target"),
       (namespace != nil && allNamespaces, "--namespace and --all-namespaces"),
     ]
     if let (_, flags) = alternatives.first(where: \.0) {

@@ -26,7 +26,7 @@ struct RecoveryRun {
 
   func run(_ request: RecoveryRequest, selecting: Selector) async throws {
     if archive.timeline != nil, archive.target == nil, !fromBackups {
-      throw Failure.badArguments("--timeline needs --target or --from-backups")
+      throw Failure.badArguments("--timeline needs --backup-target or --from-backups")
     }
     var request = request
     request.timeline = try archive.timelineID()
@@ -58,7 +58,8 @@ struct RecoveryRun {
   ) async throws {
     guard snapshot == nil, archive.target == nil else {
       throw Failure.badArguments(
-        "--snapshot and --target need the etcd API; --from-backups reads the members' own target")
+        "--snapshot and --backup-target need the etcd API; --from-backups reads the members' own target"
+      )
     }
     var request = try await selecting(request, member)
     request.isDryRun = true
@@ -78,7 +79,7 @@ struct RecoveryRun {
   ) async throws {
     if fromBackups {
       throw Failure.badArguments(
-        "--from-backups needs --kubeconfig; with the etcd API, give --target")
+        "--from-backups needs --kubeconfig; with the etcd API, give --backup-target")
     }
     let store = try await KeelsonStore(
       global, server.encryption.keys(), for: dryRun ? nil : yes ? .confirmed : .unconfirmed)
@@ -87,7 +88,7 @@ struct RecoveryRun {
         .error,
         "this store is a mirror's copy, and no cluster reads it. Recover into the source: give"
           + " --endpoints \(TerminalText.printable(mirror.source)) with its credentials,"
-          + " and --target with the copy's backup target")
+          + " and --backup-target with the copy's backup target")
     }
     let selection = try await selecting(request, StoreSource(store))
     var origin = StoreRecovery.Origin.history
@@ -121,7 +122,7 @@ struct RecoveryRun {
     store.mayHaveRetiredKeys = !skipKeyCheck
     var recovery = StoreRecovery(
       request, in: store, history: EtcdHistory(store), keys: keys,
-      olderStates: "--target or --snapshot")
+      olderStates: "--backup-target or --snapshot")
     if case .history = origin, keys.prefix.isStandard,
       let keysSince = (try? await client.get(EncryptionRecord.key))?.modRevision
     {

@@ -1,4 +1,3 @@
-internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
 internal import KeelsonStoredObjects
@@ -11,9 +10,8 @@ struct UndoCommandLine: CustomStringConvertible {
     "kubeconfig", "context", "encryption-provider-config", "etcd-prefix", "skip-key-check",
   ]
   private static let backupFlags: Set<String> = [
-    "snapshot", "target", "key-file", "timeline", "allow-unencrypted", "from-backups",
+    "snapshot", "backup-target", "backup-key-file", "timeline", "allow-unencrypted", "from-backups",
   ]
-  private static let secretFlags: Set<String> = ["password", "token"]
 
   /// Undoes the deletions around a recovery, from the source that this process has read.
   init(_ around: RecoveryReport.Surroundings) {
@@ -46,7 +44,7 @@ struct UndoCommandLine: CustomStringConvertible {
     let flags = Set(arguments.compactMap(\.flag))
     // The newest writes have no revision in the backups yet.
     let isOpen = flags.isDisjoint(with: ["until", "until-revision"])
-    let needsTime = isOpen && !flags.isDisjoint(with: ["target", "from-backups"])
+    let needsTime = isOpen && !flags.isDisjoint(with: ["backup-target", "from-backups"])
 
     let periodFlags: Set<String?> = ["since", "revision", "until", "until-revision"]
     words = Self.program + arguments.filter { !periodFlags.contains($0.flag) }.map(\.text)
@@ -58,7 +56,7 @@ struct UndoCommandLine: CustomStringConvertible {
     Plugin.flags == nil ? ["keelsonctl"] : ["kubectl", "keelson"]
   }
 
-  /// Returns this process's arguments without secrets. A long flag and its value become one.
+  /// Returns this process's arguments. A long flag and its value become one.
   private static func arguments() -> [(flag: String?, text: String)] {
     var result: [(flag: String?, text: String)] = []
     var rest = CommandLine.arguments.dropFirst()
@@ -69,7 +67,7 @@ struct UndoCommandLine: CustomStringConvertible {
       }
       let takesValue = !name.isEmpty && !FlagTable.isSwitch(name) && !name.hasPrefix("no-")
       let value = attached ?? (takesValue ? rest.popFirst() : nil)
-      result.append((name, "--" + name + (value.map { "=" + withoutSecret($0, of: name) } ?? "")))
+      result.append((name, "--" + name + (value.map { "=" + $0 } ?? "")))
     }
     return result
   }
@@ -80,23 +78,13 @@ struct UndoCommandLine: CustomStringConvertible {
     let shortNames = ["-s": "server", "-d": "discovery-srv"]
     let name =
       argument.hasPrefix("--") ? String(parts[0].dropFirst(2)) : shortNames[String(parts[0])]
-    return name.map { ($0, parts.count == 2 ? String(parts[1]) : nil) }
-  }
-
-  private static func withoutSecret(_ value: String, of flag: String) -> String {
-    if secretFlags.contains(flag) { return flag.uppercased() }
-    // The command then asks for the password.
-    let mayHavePassword = flag == "user" && Plugin.flags == nil
-    return mayHavePassword ? String(value.prefix { $0 != ":" }) : value
-  }
-
-  var description: String {
-    let quoted = words.map { word in
-      let isPlain = word.allSatisfy {
-        $0.isASCII && ($0.isLetter || $0.isNumber || "-_./:=,@".contains($0))
-      }
-      return isPlain ? word : "'" + word.replacing("'", with: #"'\''"#) + "'"
+    return name.map {
+      (
+        ReleasedSpellings.name(of: $0, in: ["kube"]) ?? $0,
+        parts.count == 2 ? String(parts[1]) : nil
+      )
     }
-    return TerminalText.printable(quoted.joined(separator: " "))
   }
+
+  var description: String { ShellCommand(words: words).description }
 }

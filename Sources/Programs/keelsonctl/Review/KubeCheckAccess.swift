@@ -41,16 +41,18 @@ struct KubeCheckAccess: AsyncParsableCommand {
     valueName: "glob", help: "With -f, skip the files and folders that match; may be repeated.")
   var exclude: [String] = []
 
-  @Argument(help: .private) var words: [String] = []
+  @Argument(
+    help: ArgumentHelp("Further files or folders, as with -f.", valueName: "file"),
+    completion: .file())
+  var paths: [String] = []
 
   @OptionGroup var review: ReviewOptions
   @OptionGroup var reading: RepositoryOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
+  mutating func validate() { review.manifests.filename += paths }
+
   func run() async throws {
-    if let word = words.first {
-      throw Failure.badArguments("check-access takes no arguments; for manifests, use -f \(word)")
-    }
     if namespace != nil, review.manifests.first == nil {
       throw Failure.badArguments("--namespace needs -f: a cluster is checked as a whole")
     }

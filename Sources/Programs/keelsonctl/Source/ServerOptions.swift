@@ -85,8 +85,8 @@ extension KeelsonStore {
     let server = session.settings.endpoints.joined(separator: ",")
     Output.writeError("Using the etcd API at \(server)\n")
 
-    guard session.settings.hasDefaultEndpoint, Session.environment["KUBECONFIG"]?.isEmpty == false
-    else { return }
+    let isUnnamed = session.settings.hasDefaultEndpoint || !MemberSettings.variables.isEmpty
+    guard isUnnamed, Session.environment["KUBECONFIG"]?.isEmpty == false else { return }
     Output.writeError(
       "Warning: keelsonctl does not use KUBECONFIG; kubectl and 'kubectl keelson' do\n")
     if change == .unconfirmed, isatty(STDIN_FILENO) == 1,

@@ -12,13 +12,7 @@ internal import KeelsonStoredObjects
 
 /// The flags that select where a command reads objects, and from when.
 struct SourceOptions: ParsableArguments {
-  @Option(
-    valueName: "time",
-    help: "The state this long ago (10m), or at this time (2026-01-31T12:00:00Z).")
-  var at: String?
-
-  @Option(valueName: "revision", help: "The state at this revision.")
-  var revision: Int64?
+  @OptionGroup var state: MomentOptions
 
   @Option(valueName: "file", help: "Read a snapshot instead of a server.", completion: .file())
   var snapshot: String?
@@ -27,28 +21,33 @@ struct SourceOptions: ParsableArguments {
   @OptionGroup var server: ServerOptions
 
   /// Checks that the flags fit together, and returns the moment that they select.
-  func moment() throws(Failure) -> PastMoment? {
-    if at != nil, revision != nil { throw .badArguments("--at and --revision exclude each other") }
-    if revision ?? 1 < 1 { throw .badArguments("--revision begins at 1") }
+  /// - Parameter inOwnBackups: whether a member reads its own backup target for the command.
+  func moment(inOwnBackups: Bool = false) throws(Failure) -> PastMoment? {
+    let moment = try state.moment()
     if snapshot != nil, archive.target != nil {
-      throw .badArguments("--snapshot and --target exclude each other")
+      throw .badArguments("--snapshot and --backup-target exclude each other")
     }
-    if snapshot != nil, at != nil { throw .badArguments("a snapshot has no times: use --revision") }
-    if let at { return try PastMoment(at: at) }
-    return revision.map { .revision(Revision($0)) }
+    if snapshot != nil, state.at != nil {
+      throw .badArguments("a snapshot has no times: use --revision")
+    }
+    // The same revision of a running store may be the state of another cluster or timeline.
+    if let name = state.backupName, archive.target == nil, !inOwnBackups {
+      throw .badArguments("\(name) is a backup: give --backup-target too")
+    }
+    return moment
   }
 
   /// Throws if the flags name more than one source.
   func checkChoice(_ manifests: ManifestOptions?) throws {
     let given = [
       ("--kubeconfig", server.kube.kubeconfig), ("--snapshot", snapshot),
-      ("--target", archive.target), ("-f", manifests?.first),
+      ("--backup-target", archive.target), ("-f", manifests?.first),
     ].filter { $0.1 != nil }.map(\.0)
     guard given.count < 2 else {
       throw Failure.badArguments("\(given[1]) cannot be combined with \(given[0])")
     }
     if archive.timeline != nil, archive.target == nil {
-      throw Failure.badArguments("--timeline needs --target")
+      throw Failure.badArguments("--timeline needs --backup-target")
     }
     if manifests?.first != nil, try moment() != nil {
       throw Failure.badArguments("manifests have no past states")
@@ -80,7 +79,8 @@ struct SourceOptions: ParsableArguments {
     }
     guard archive.target != nil else { return nil }
     let opened = try archive.open().caching
-    let plan = try opened.plan(to: RestorePoint(moment), in: archive.timelineID())
+    let plan = try opened.plan(
+      to: RestorePoint(moment), in: archive.timelineID(), from: state.backupName)
     if let warning = plan.lagWarning {
       Output.writeError("warning: \(warning)\n")
     }

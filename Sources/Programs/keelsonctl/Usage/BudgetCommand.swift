@@ -72,10 +72,9 @@ struct BudgetSet: AsyncParsableCommand {
 
   func run() async throws {
     try words.require(count: 2, or: "budget set needs a resource or a prefix, and a size")
-    // This also refuses `500m`, which means half a byte.
-    guard let size = Quantity(ByteString(words[1])), size == size.roundedUp,
-      let bytes = Int64(exactly: size.billionths / 1_000_000_000), bytes >= 0
-    else { throw Failure.badArguments("\"\(words[1])\" is not a size such as 500Mi or 2G") }
+    guard let bytes = Quantity.bytes(parsing: ByteString(words[1])), bytes >= 0 else {
+      throw Failure.badArguments("\"\(words[1])\" is not a size such as 500Mi or 2G")
+    }
     let prefix = try await target.keyPrefix(of: words[0], global)
     let (key, value) = (StorageBudgets.keyPrefix + prefix, Bytes("\(bytes)".utf8))
     guard StorageBudgets.budget(key: key, value: value) != nil else {

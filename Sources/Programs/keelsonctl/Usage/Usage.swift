@@ -15,15 +15,15 @@ struct Usage: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "usage",
     abstract: "Shows which resources, namespaces and key prefixes take the most space.",
-    usage: "keelsonctl usage [options]",
+    usage: "keelsonctl kube usage [options]",
     discussion: """
       Sizes are those of the current values, as the quota counts them. Groups overlap: a resource, \
       a namespace, and the resource in that namespace each have a row. History is the size of \
       the old versions that are not compacted yet.
       """,
     examples: [
-      "keelsonctl usage --by namespace",
-      "keelsonctl usage -n shop",
+      "keelsonctl kube usage --by namespace",
+      "keelsonctl kube usage -n shop",
     ])
 
   @Option(
@@ -110,7 +110,7 @@ extension StoreClient {
       throw Failure(
         .error,
         "the server has no usage reports or budgets: it is etcd, or an earlier release of Keelson; "
-          + "'keelsonctl usage --snapshot' can read its snapshots")
+          + "'keelsonctl kube usage --snapshot' can read its snapshots")
     }
   }
 }

@@ -15,7 +15,8 @@ struct MetricThresholds {
       found.append(
         Problem(
           .storeNearlyFull, .warning, "the store uses more than 80 % of its quota",
-          advice: "At the quota, writes are refused. keelsonctl usage shows what takes the space."))
+          advice:
+            "At the quota, writes are refused. keelsonctl kube usage shows what takes the space."))
     }
 
     let changes = value("etcd_server_leader_changes_seen_total")

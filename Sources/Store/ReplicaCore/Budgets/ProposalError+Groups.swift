@@ -25,7 +25,8 @@ extension ProposalError {
       } else {
         "delete data there"
       }
-    let report = historyBytes > used ? "`keelsonctl usage --by history`" : command(showing: group)
+    let report =
+      historyBytes > used ? "`keelsonctl kube usage --by history`" : command(showing: group)
     return .overShare(
       "the store has reached its quota, and \(group) uses \(size(used)), so it cannot grow by "
         + "\(size(change.taken)); \(remedy), or raise --quota-backend-bytes; see \(report)")
@@ -50,6 +51,6 @@ extension ProposalError {
 
   private static func command(showing group: StorageGroup) -> String {
     let option = group.namespace.map { " -n \(StorageGroup.printable($0))" } ?? ""
-    return "`keelsonctl usage\(option)`"
+    return "`keelsonctl kube usage\(option)`"
   }
 }

@@ -1,0 +1,84 @@
+internal import KeelsonMember
+internal import KeelsonPrimitives
+
+/// What a restore prints after its result: the warnings that apply, and the command to run next.
+struct RestoreAdvice {
+  /// The part of a restore's help to which the advice refers.
+  static let help = """
+    Credentials that were revoked after the data was saved are valid again. Before clients \
+    connect, repeat each 'kube revoke', 'kube rotate-token-key --keep 0' and 'kube rotate-ca' \
+    since then. Also repeat deletions of ServiceAccounts, token Secrets and RBAC bindings, changes \
+    of roles, changes of etcd's users and passwords, and 'auth enable'.
+
+    The store keeps its feature level. If the source records none, it gets the newest: to run an \
+    earlier release on it, restore with that release.
+    """
+
+  var directory: String
+  var options: RestoreOptions
+  var saved: RestoredMembership.Saved
+  /// What the member's settings say, if they apply to this directory.
+  var membership: RestoredMembership?
+  var hasInitialCluster = false
+  /// Whether the systemd unit starts the member of this directory.
+  var isService = false
+  var level: FeatureLevel?
+
+  var text: String { (summary + warnings + nextStep).map { $0 + "\n" }.joined() }
+
+  /// Whether the restore has fixed the members. Otherwise the flags of the first start do.
+  private var hasDecidedVoters: Bool { options.initialMembers.count > 1 }
+
+  private var voters: VoterList? {
+    hasDecidedVoters ? VoterList(options.initialMembers) : membership?.flags
+  }
+
+  private var summary: [String] {
+    var lines: [String] = []
+    if let voters {
+      lines.append("the new cluster has \(counted(voters.members.count, "voter")): \(voters)")
+    } else if let former = saved.voters, former.members.count > 1 {
+      lines.append("the first start takes the voters from --initial-cluster; they were \(former)")
+    }
+    if let level, level < .newest {
+      lines.append("the store stays at feature level \(level); see 'keelsonctl upgrade status'")
+    }
+    return lines
+  }
+
+  private var warnings: [String] {
+    let revocations =
+      "warning: credentials that were revoked since then are valid again; --help lists what to repeat"
+    let mayHaveChanged =
+      membership.map { !$0.areFounders($0.flags, of: saved) } ?? (saved.ids.count > 1)
+    guard saved.voters == nil, !hasInitialCluster, mayHaveChanged else { return [revocations] }
+
+    return [
+      "warning: the backup lists no voters, so the members were not checked. If any were ever added or replaced,",
+      "  restore again on all machines with the same --initial-cluster. Otherwise one may serve alone.",
+      revocations,
+    ]
+  }
+
+  private var nextStep: [String] {
+    let flags = isService ? "" : ", and add its usual flags"
+    guard (voters ?? saved.voters)?.members.count ?? 1 > 1 else {
+      return ["Next, start the member\(flags):", "  \(startCommand)"]
+    }
+
+    // With --name, the IDs derive from the token, so the same voters can be another cluster.
+    let facts = hasDecidedVoters ? "cluster ID, revision and voters" : "revision"
+    return [
+      "Next, restore in the same way on the other machines. All must print the same \(facts).",
+      "Then start each member\(flags):", "  \(startCommand)",
+    ]
+  }
+
+  private var startCommand: ShellCommand {
+    if isService {
+      return ShellCommand(words: ["systemctl", "enable", "--now", "--no-block", "keelson"])
+    }
+    let log = options.logDirectory.map { ["--wal-dir", $0] } ?? []
+    return ShellCommand(words: ["keelson", "--data-dir", directory] + log)
+  }
+}

@@ -1,0 +1,53 @@
+internal import ArgumentParser
+
+/// The commands for Kubernetes objects. `keelsonctl kube` and `kubectl keelson` both have exactly these.
+enum ObjectCommands {
+  static let groups = [
+    CommandGroup(
+      name: "Manifest",
+      subcommands: [
+        Validate.self, Diff.self, Apply.self, Rollback.self, ApplySetCommand.self, Export.self,
+      ]),
+    CommandGroup(
+      name: "Object",
+      subcommands: [
+        KubeGet.self, KubeDescribe.self, KubeDelete.self, KubeHistory.self, KubeUndo.self,
+        KubeRecover.self, KubeExplain.self, KubeResources.self,
+      ]),
+    CommandGroup(
+      name: "Access review",
+      subcommands: [
+        KubeCan.self, KubeWhoCan.self, KubeRights.self, KubeCheckAccess.self, KubeSuggestRole.self,
+      ]),
+    CommandGroup(
+      name: "Credential",
+      subcommands: [
+        KubeUser.self, KubeUsers.self, KubeRevoke.self, KubeRotateTokenKey.self, KubeRotateCA.self,
+      ]),
+    CommandGroup(
+      name: "Stored value", subcommands: [KubeDecode.self, KubeEncode.self, KubeReencrypt.self]),
+    CommandGroup(
+      name: "Cluster",
+      subcommands: [Usage.self, UI.self, KubeInitCluster.self, KubePreflight.self]),
+  ]
+
+  static let all = groups.flatMap(\.subcommands)
+
+  /// The commands that work on keys and stored values, which the Kubernetes API does not show.
+  static let needingEtcdAPI: Set<String> = [
+    "delete", "revoke", "rotate-token-key", "rotate-ca", "decode", "reencrypt", "init-cluster",
+    "preflight",
+  ]
+
+  /// Without `kube`, these words could also mean a command for keys, leases or etcd's users.
+  private static let ambiguous: Set<String> = ["get", "user", "delete", "revoke"]
+
+  static func named(_ name: String) -> (any ParsableCommand.Type)? {
+    all.first { $0._commandName == name }
+  }
+
+  /// Returns the command that a word means if the user has left out `kube`.
+  static func implied(by word: String) -> (any ParsableCommand.Type)? {
+    ambiguous.contains(word) ? nil : named(word)
+  }
+}
