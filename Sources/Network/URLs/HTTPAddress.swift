@@ -47,16 +47,10 @@ package struct HTTPAddress: Hashable, Sendable {
     guard let text = variable(name), !isLoopback else { return nil }
     let exceptions = (variable("NO_PROXY") ?? "").lowercased().split { $0 == "," || $0 == " " }
     if exceptions.contains(where: isExempt) { return nil }
-    guard let proxy = HTTPAddress(text.contains("://") ? text : "http://" + text)?.asProxy else {
-      throw TransportError(.connect, "\(name) must be http://HOST:PORT")
+    guard let proxy = HTTPProxy(url: text.contains("://") ? text : "http://" + text) else {
+      throw TransportError(.connect, "\(name) must be \(HTTPProxy.urlSyntax)")
     }
     return proxy
-  }
-
-  /// The proxy at this address; nil for `https`, which is not supported.
-  package var asProxy: HTTPProxy? {
-    let authorization = userInfo.map { "Basic " + Base64.encoded(Bytes($0.utf8)) }
-    return isSecure ? nil : HTTPProxy(endpoint, authorization: authorization)
   }
 
   private func isExempt(by entry: Substring) -> Bool {

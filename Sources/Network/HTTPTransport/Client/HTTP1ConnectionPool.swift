@@ -56,8 +56,8 @@ struct HTTP1Server: Sendable {
   var trust: ServerTrust?
   var proxy: HTTPProxy?
 
-  /// Whether requests go through a CONNECT tunnel. Plain ones are sent to the proxy itself.
-  var isTunneled: Bool { proxy != nil && trust != nil }
+  /// Whether requests go through a tunnel. An HTTP proxy gets plain requests itself.
+  var isTunneled: Bool { proxy.map { trust != nil || $0.scheme != .http } ?? false }
 
   /// Returns whether connections to the two servers are interchangeable.
   func isSame(as other: HTTP1Server) -> Bool {

@@ -96,11 +96,18 @@ private struct HTTP1Dispatch: Sendable {
   }
 
   private func connect(on loop: any EventLoop) -> EventLoopFuture<HTTP1ClientConnection> {
+    if server.proxy?.scheme == .https, server.trust == nil {
+      return loop.makeFailedFuture(Self.plainServerBehindTLS)
+    }
+
     let bootstrap = ClientBootstrap(group: loop)
       // Let the request's own timer fire first, because its error is clearer.
       .connectTimeout(max(.zero, deadline - .now()) + .seconds(1))
       .channelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
+          if let proxy = server.proxy, proxy.scheme == .https {
+            try channel.pipeline.syncOperations.addHandler(tlsHandler(for: proxy))
+          }
           if !server.isTunneled { try addHandlers(to: channel) }
         }
       }
@@ -109,6 +116,9 @@ private struct HTTP1Dispatch: Sendable {
       case .tcp(let host, let port): bootstrap.connect(host: host, port: port)
       case .unix(let path): bootstrap.connect(unixDomainSocketPath: path)
       }
+    if server.proxy != nil {
+      channel = channel.flatMapErrorThrowing { throw TransportError(ofProxy: $0) }
+    }
     if let proxy = server.proxy, server.isTunneled {
       channel = channel.flatMap { channel in
         proxy.openTunnel(to: server.endpoint, on: channel, until: deadline).flatMapThrowing {
@@ -120,6 +130,15 @@ private struct HTTP1Dispatch: Sendable {
     return channel.flatMapThrowing { channel in
       try channel.pipeline.syncOperations.handler(type: HTTP1ClientConnection.self)
     }
+  }
+
+  private static let plainServerBehindTLS = TransportError(
+    .connect, "an https proxy is supported only for an https server")
+
+  /// As in Go programs, the server's CAs and an explicit server name apply to the proxy too.
+  private func tlsHandler(for proxy: HTTPProxy) throws -> NIOSSLClientHandler {
+    guard let trust = server.trust else { throw Self.plainServerBehindTLS }
+    return try trust.handler(for: request.serverName ?? TLSFiles.certifiedHost(of: proxy.endpoint))
   }
 
   private func addHandlers(to channel: any Channel) throws {

@@ -1,10 +1,29 @@
+internal import KeelsonPrimitives
 internal import NIOCore
 
-/// An HTTP proxy. TLS connections pass through it in a CONNECT tunnel (RFC 9110, section 9.3.6).
+/// A proxy for HTTP requests. TLS connections pass through it in a tunnel.
 public struct HTTPProxy: Hashable, Sendable {
+  package enum Scheme: Hashable, Sendable {
+    case http
+    /// An HTTP proxy behind TLS.
+    case https
+    case socks5(Login?)
+  }
+
+  package struct Login: Hashable, Sendable {
+    let user: String
+    let password: String
+
+    package init(user: String, password: String) {
+      self.user = user
+      self.password = password
+    }
+  }
+
   public var endpoint: Endpoint
   /// The value of the `Proxy-Authorization` header, if any.
   public var authorization: String?
+  package var scheme = Scheme.http
 
   public init(_ endpoint: Endpoint, authorization: String? = nil) {
     self.endpoint = endpoint
@@ -17,12 +36,12 @@ public struct HTTPProxy: Hashable, Sendable {
   ) -> EventLoopFuture<Void> {
     let opened = channel.eventLoop.makePromise(of: Void.self)
     let timer = channel.eventLoop.scheduleTask(deadline: deadline) { channel.close(promise: nil) }
-    do { try channel.pipeline.syncOperations.addHandler(TunnelHandler(opened)) } catch {
+    do {
+      let handler = TunnelHandler(TunnelHandshake(through: self, to: server), opened)
+      try channel.pipeline.syncOperations.addHandler(handler)
+    } catch {
       opened.fail(error)
     }
-    let credentials = authorization.map { "proxy-authorization: \($0)\r\n" } ?? ""
-    let request = "CONNECT \(server) HTTP/1.1\r\nhost: \(server)\r\n\(credentials)\r\n"
-    channel.writeAndFlush(channel.allocator.buffer(string: request)).cascadeFailure(to: opened)
     return opened.futureResult.always { result in
       timer.cancel()
       if case .failure = result { channel.close(promise: nil) }
@@ -30,31 +49,54 @@ public struct HTTPProxy: Hashable, Sendable {
   }
 }
 
-/// Reads the response to CONNECT. No bytes follow it, because in TLS the client speaks first.
+/// Runs a `TunnelHandshake`, and then leaves the pipeline.
 private final class TunnelHandler: ChannelInboundHandler, RemovableChannelHandler {
   typealias InboundIn = ByteBuffer
+  typealias OutboundOut = ByteBuffer
 
-  private static let responseBytesMax = 16_384
+  private var handshake: TunnelHandshake
   private let opened: EventLoopPromise<Void>
-  private var response: [UInt8] = []
 
-  init(_ opened: EventLoopPromise<Void>) { self.opened = opened }
-
-  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    response += unwrapInboundIn(data).readableBytesView
-    guard response.firstRange(of: "\r\n\r\n".utf8) != nil || response.count > Self.responseBytesMax
-    else { return }
-    let status = response.prefix(100).drop { $0 != 0x20 }.dropFirst().prefix {
-      $0 >= 0x20 && $0 < 0x7f
-    }
-    guard status.first == UInt8(ascii: "2") else {
-      let reason = String(decoding: status, as: UTF8.self)
-      return opened.fail(TransportError(.connect, "the proxy refused the connection: \(reason)"))
-    }
-    context.pipeline.syncOperations.removeHandler(context: context, promise: opened)
+  init(_ handshake: TunnelHandshake, _ opened: EventLoopPromise<Void>) {
+    self.handshake = handshake
+    self.opened = opened
   }
 
-  func channelInactive(context: ChannelHandlerContext) {
-    opened.fail(TransportError(.connect, "the proxy closed the connection"))
+  func handlerAdded(context: ChannelHandlerContext) {
+    guard context.channel.isActive else { return opened.fail(Self.closed) }
+    send(handshake.greeting, context)
+  }
+
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    do throws(TransportError) {
+      switch try handshake.receive(Bytes(unwrapInboundIn(data).readableBytesView)) {
+      case .wait: break
+      case .send(let bytes): send(bytes, context)
+      case .open: context.pipeline.syncOperations.removeHandler(context: context, promise: opened)
+      }
+    } catch {
+      opened.fail(error)
+    }
+  }
+
+  func errorCaught(context: ChannelHandlerContext, error: any Error) {
+    opened.fail(TransportError(ofProxy: error))
+  }
+
+  func channelInactive(context: ChannelHandlerContext) { opened.fail(Self.closed) }
+
+  private func send(_ bytes: Bytes, _ context: ChannelHandlerContext) {
+    let buffer = context.channel.allocator.buffer(bytes: bytes)
+    context.writeAndFlush(wrapOutboundOut(buffer), promise: nil)
+  }
+
+  private static let closed = TransportError(.connect, "the proxy closed the connection")
+}
+
+extension TransportError {
+  /// Converts an error of the connection to a proxy, so that it is not taken for the server's.
+  init(ofProxy error: any Error) {
+    let reason = TransportError(of: error)
+    self.init(reason.code, "cannot connect to the proxy: \(reason.message)")
   }
 }
