@@ -392,7 +392,10 @@ let package = Package(
       ]),
     module(
       "Libraries/KubernetesConnection",
-      ["Descriptors", "Documents", "HTTPTransport", "LinuxEnvironment", "Primitives", "URLs"]),
+      [
+        "Certificates", "Descriptors", "Documents", "HTTPTransport", "LinuxEnvironment",
+        "Primitives", "URLs",
+      ]),
     module(
       "Libraries/KeelsonKubernetes",
       [
@@ -821,7 +824,7 @@ let package = Package(
     tests("Adapters/S3", ["Archive", "HTTPTransport", "Primitives", "S3", "URLs"]),
     tests(
       "Servers/JobObjects", ["JobObjects", "Jobs", "Archive", "Documents", "Member", "Primitives"]),
-    tests("System/Example", ["ProcessHarness"]),
+    tests("System/Example", ["ProcessHarness"], exclude: ["Released"]),
     tests(
       "System/Crash",
       ["EtcdProtocol", "HTTPTransport", "Primitives", "ProcessHarness", protobuf]),

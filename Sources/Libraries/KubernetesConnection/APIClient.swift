@@ -1,5 +1,6 @@
 package import KeelsonDocuments
 package import KeelsonHTTPTransport
+internal import KeelsonLinuxEnvironment
 package import KeelsonPrimitives
 internal import KeelsonURLs
 
@@ -13,7 +14,7 @@ package actor APIClient {
   package nonisolated var clusterName: String { access.clusterName ?? server }
   package nonisolated var origin: KubernetesAccess.Origin { access.origin }
 
-  private let access: KubernetesAccess
+  package nonisolated let access: KubernetesAccess
   private let timeoutSeconds: Double
   /// A write is not repeated, so connections expire before a server or proxy would close them.
   private let connections = HTTP1ConnectionPool(countMax: ConnectionSlots.count, idleSeconds: 2)
@@ -23,7 +24,8 @@ package actor APIClient {
   private var onThrottled: (@Sendable (ByteString) -> Void)?
 
   private static let responseBytesMax = 256 << 20
-  private static let attemptsMax = 10
+  /// The first attempt, and ten more after a `Retry-After`.
+  private static let attemptsMax = 11
   /// The limit for the sum of the pauses in `sendWaitingForCapacity`.
   package static let throttledSecondsMax = 100
 
@@ -59,11 +61,13 @@ package actor APIClient {
     while true {
       let response = try await exchangeWithRetries(request, nil, attempts: 1)
       let result = try decoded(response, path)
-      guard result.status == 429 else { return result }
 
-      // A proxy may send no `Retry-After`.
-      let seconds = max(1, Self.retryAfterSeconds(of: response) ?? 1)
-      waitedSeconds += Int(seconds)
+      // A proxy may send 429 without `Retry-After`.
+      let requested = Self.retryAfterSeconds(of: response, to: request)
+      guard requested != nil || result.status == 429 else { return result }
+
+      let seconds = max(1, requested ?? 1)
+      waitedSeconds += seconds
       guard waitedSeconds <= Self.throttledSecondsMax else { return result }
       onThrottled?(result.body.string("message", or: "too many requests"))
       onThrottled = nil
@@ -71,8 +75,13 @@ package actor APIClient {
     }
   }
 
-  private static func retryAfterSeconds(of response: HTTPResponse) -> UInt8? {
-    UInt8(response.headers.first(named: "retry-after") ?? "")
+  /// Returns the pause that the server asks for; nil if the request must not be repeated.
+  private static func retryAfterSeconds(of response: HTTPResponse, to request: HTTP1Request) -> Int?
+  {
+    // After another server error, such as a timeout, a write may have been applied.
+    let wasRejected = response.status == 429 || response.status == 503
+    guard wasRejected || (response.status >= 500 && request.method == "GET") else { return nil }
+    return UInt32(response.headers.first(named: "retry-after") ?? "").map { Int($0) }
   }
 
   private static func checkSize(of body: Bytes) throws(ConnectionError) {
@@ -124,6 +133,12 @@ package actor APIClient {
   private func decoded(_ response: HTTPResponse, _ path: String) throws(ConnectionError) -> (
     status: Int, body: Value
   ) {
+    if (300..<400).contains(response.status), let target = response.headers.first(named: "location")
+    {
+      let message: ByteString =
+        "the server redirects to \(GoText.quoted(target)), and redirects are not followed"
+      return (response.status, Value.emptyObject.with("message", .string(message)))
+    }
     if let value = try? Value(json: response.body) { return (response.status, value) }
     guard response.status >= 300 else {
       throw ConnectionError(
@@ -133,7 +148,7 @@ package actor APIClient {
     return (response.status, Value.emptyObject.with("message", .string(ByteString(text))))
   }
 
-  /// Repeats only requests that the server has rejected without executing them.
+  /// Repeats a write only if the server has rejected it without executing it.
   private func exchangeWithRetries(
     _ request: HTTP1Request, _ timeout: Duration?, attempts: Int = APIClient.attemptsMax
   ) async throws(ConnectionError) -> HTTPResponse {
@@ -147,8 +162,8 @@ package actor APIClient {
       login = nil
       response = try await exchange(request, until: deadline)
     }
-    for _ in 1..<attempts where response.status == 429 {
-      guard let seconds = Self.retryAfterSeconds(of: response) else { break }
+    for _ in 1..<attempts {
+      guard let seconds = Self.retryAfterSeconds(of: response, to: request) else { break }
       guard .now + .seconds(seconds) < deadline else { break }
       try? await Task.sleep(for: .seconds(seconds))
       response = try await exchange(request, until: deadline)
@@ -164,6 +179,12 @@ package actor APIClient {
     if let file = access.tokenFile {
       authorization = try KubernetesAccess.authorization(fromFile: file)
     }
+    // A password in the server's URL takes the place of the user's token, as in kubectl.
+    if let login = access.server.userInfo {
+      let pair = login.contains(":") ? login : login + ":"
+      authorization = "Basic " + Base64.encoded(Bytes(pair.utf8))
+    }
+
     var request = request
     if let authorization { request.headers.append("authorization", ByteString(authorization)) }
     request.isRepeatable = request.method == "GET"
@@ -199,9 +220,14 @@ package actor APIClient {
     guard access.server.isSecure else { return (nil, nil) }
     var credentials = access.credentials
     if let plugin = access.plugin { credentials = try plugin.run() }
+    var authorities = access.authorities
+    if authorities.isEmpty, access.verifiesServer {
+      authorities = try SystemAuthorities.selected(by: Subprocess.environment)
+    }
+
     do throws(TransportError) {
       let trust = try ServerTrust(
-        authorities: access.authorities, identity: credentials.identity,
+        authorities: authorities, identity: credentials.identity,
         verifies: access.verifiesServer)
       login = (credentials.authorization, trust)
       return (credentials.authorization, trust)

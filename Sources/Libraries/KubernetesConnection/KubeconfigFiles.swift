@@ -28,12 +28,22 @@ package struct KubeconfigFiles {
         if explicit == nil, errno == ENOENT { continue }
         throw .ofSystem(path)
       }
-      var reader = DocumentReader(text)
-      do throws(SyntaxError) {
-        files.append((path, try reader.next()?.value ?? .emptyObject))
-      } catch {
-        throw ConnectionError(.other, "\(path):\(error.position): \(error.message)")
-      }
+      try add(text, at: path)
+    }
+  }
+
+  /// Parses the contents of one file.
+  init(_ text: Bytes, at path: String) throws(ConnectionError) {
+    paths = [path]
+    try add(text, at: path)
+  }
+
+  private mutating func add(_ text: Bytes, at path: String) throws(ConnectionError) {
+    var reader = DocumentReader(text)
+    do throws(SyntaxError) {
+      files.append((path, try reader.next()?.value ?? .emptyObject))
+    } catch {
+      throw ConnectionError(.other, "\(path):\(error.position): \(error.message)")
     }
   }
 

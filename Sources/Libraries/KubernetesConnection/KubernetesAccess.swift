@@ -27,6 +27,8 @@ package struct KubernetesAccess: Sendable {
   package var authorities: Bytes = []
   package var verifiesServer = true
   package var proxy: HTTPProxy?
+  /// The kubeconfig's `proxy-url`, which may have a password.
+  package var proxyURL: String?
   package var credentials = Credentials()
   var plugin: CredentialPlugin?
   /// A file with a bearer token, which is read again because it rotates.
@@ -71,45 +73,77 @@ extension KubernetesAccess {
     try self.init(selection)
   }
 
+  /// Reads the current context from the contents of a kubeconfig.
+  package init(kubeconfig text: Bytes, at path: String) throws(ConnectionError) {
+    try self.init(KubeconfigSelection(), in: KubeconfigFiles(text, at: path))
+  }
+
   /// Finds the server and the user as kubectl does.
   package init(_ selection: KubeconfigSelection) throws(ConnectionError) {
     let file = try KubeconfigFiles(selection.path)
-    let hasServer = selection.clusterFields["server"] != nil
-    if file.isEmpty, !hasServer {
-      guard selection.context == nil, Subprocess.environment["KUBERNETES_SERVICE_HOST"] != nil
-      else {
-        throw ConnectionError(
-          .file, "\(file.name): no such file or directory; set KUBECONFIG, or give --kubeconfig")
-      }
-      try self.init(serviceAccount: Self.serviceAccountFolder)
-      origin = Origin(paths: file.paths)
-      namespace = selection.namespace ?? namespace
-      readImpersonation(of: selection.user(.emptyObject))
+    guard file.isEmpty, selection.clusterFields["server"] == nil else {
+      try self.init(selection, in: file)
       return
     }
 
-    let name = selection.context ?? file.currentContext
-    guard name != nil || hasServer else {
+    let environment = Subprocess.environment.filter { !$0.value.isEmpty }
+    guard selection.context == nil, environment["KUBERNETES_SERVICE_HOST"] != nil else {
+      throw ConnectionError(
+        .file, "\(file.name): no such file or directory; set KUBECONFIG, or give --kubeconfig")
+    }
+    try self.init(serviceAccount: Self.serviceAccountFolder)
+    origin = Origin(paths: file.paths)
+    namespace = selection.namespace ?? environment["POD_NAMESPACE"] ?? namespace
+    readImpersonation(of: selection.userFields)
+    if let token = selection.userFields.setting("token") {
+      tokenFile = nil
+      credentials.authorization = "Bearer " + token
+    }
+  }
+
+  private init(_ selection: KubeconfigSelection, in file: KubeconfigFiles) throws(ConnectionError) {
+    let hasServer = selection.clusterFields["server"] != nil
+    let contextName = selection.context ?? file.currentContext
+    guard contextName != nil || hasServer else {
       throw file.failure("there is no current-context: use --context")
     }
     func entry(_ kind: String, _ name: String?) throws(ConnectionError) -> Value {
       guard let name else { return .emptyObject }
       return try file.entry(kind, named: name)
     }
-    let context = try entry("context", name)
-    let cluster = selection.cluster(
-      try entry("cluster", selection.clusterName ?? context.setting("cluster")))
-    guard let server = HTTPAddress(String(cluster.string("server"))) else {
-      throw file.failure("the server of the context \"\(name ?? "")\" is no http or https URL")
+    // A context may name an entry that does not exist, as long as that entry is not needed.
+    func name(of kind: String, in context: Value, isNeeded: Bool) -> String? {
+      context.setting(ByteString(kind)).flatMap {
+        isNeeded || file.names(of: kind).contains($0) ? $0 : nil
+      }
+    }
+
+    let context = try entry("context", contextName)
+    let clusterEntry =
+      selection.clusterName ?? name(of: "cluster", in: context, isNeeded: !hasServer)
+    let cluster = selection.cluster(try entry("cluster", clusterEntry))
+    guard let server = Self.address(of: String(cluster.string("server"))) else {
+      throw file.failure(
+        "the server of the context \"\(contextName ?? "")\" is no http or https URL")
     }
 
     self.init(server: server)
-    origin = Origin(paths: file.paths, context: name)
+    origin = Origin(paths: file.paths, context: contextName)
     namespace = selection.namespace ?? context.setting("namespace")
-    clusterName = hasServer ? nil : selection.clusterName ?? context.setting("cluster")
+    clusterName = hasServer ? nil : clusterEntry
     try read(cluster: cluster, in: file)
-    let user = selection.user(try entry("user", selection.userName ?? context.setting("user")))
-    try read(user: user, of: cluster, in: file)
+
+    let flags = selection.userFields
+    let needsUser = server.isSecure && flags["token"] == nil && flags["client-certificate"] == nil
+    let userEntry = selection.userName ?? name(of: "user", in: context, isNeeded: needsUser)
+    try read(user: selection.user(try entry("user", userEntry)), of: cluster, in: file)
+  }
+
+  /// Parses a cluster's `server`. kubectl ignores a query, and uses plain HTTP without a scheme.
+  private static func address(of server: String) -> HTTPAddress? {
+    let url = String(server.prefix { $0 != "?" && $0 != "#" })
+    guard let separator = url.firstRange(of: "://") else { return HTTPAddress("http://" + url) }
+    return HTTPAddress(url[..<separator.lowerBound].lowercased() + url[separator.lowerBound...])
   }
 
   private mutating func read(cluster: Value, in file: KubeconfigFiles) throws(ConnectionError) {
@@ -121,9 +155,10 @@ extension KubernetesAccess {
       throw file.failure("insecure-skip-tls-verify and a certificate-authority exclude each other")
     }
 
-    if let url = cluster.setting("proxy-url") {
-      proxy = HTTPAddress(url)?.asProxy
-      if proxy == nil { throw file.failure("proxy-url must be http://HOST:PORT") }
+    proxyURL = cluster.setting("proxy-url")
+    if let proxyURL {
+      proxy = HTTPProxy(url: proxyURL)
+      if proxy == nil { throw file.failure("proxy-url must be \(HTTPProxy.urlSyntax)") }
     } else {
       let environment = Subprocess.environment.filter { !$0.value.isEmpty }
       do { proxy = try server.proxy(in: environment) } catch {
@@ -138,18 +173,22 @@ extension KubernetesAccess {
     readImpersonation(of: user)
     // Like kubectl, never send credentials in clear text.
     guard server.isSecure else { return }
-    guard user["auth-provider"]?.object == nil else {
-      throw file.failure("auth-provider is not supported: use an exec plugin")
-    }
 
-    if let path = user.setting("tokenFile") {
+    let token = user.setting("token")
+    // A token in the kubeconfig stands in for a file that cannot be read.
+    let path = user.setting("tokenFile").flatMap {
+      token == nil || (try? Self.authorization(fromFile: $0)) != nil ? $0 : nil
+    }
+    if let path {
       tokenFile = path
       credentials.authorization = try Self.authorization(fromFile: path)
-    } else if let token = user.setting("token") {
+    } else if let token {
       credentials.authorization = "Bearer " + token
     } else if let name = user.setting("username") {
       let pair = "\(name):\(user.string("password"))"
       credentials.authorization = "Basic " + Base64.encoded(Bytes(pair.utf8))
+    } else if let provider = user["auth-provider"], provider.object != nil {
+      credentials.authorization = "Bearer " + (try AuthProvider.token(of: provider, in: file))
     }
     if let chain = try file.data("client-certificate", in: user) {
       guard let key = try file.data("client-key", in: user) else {
