@@ -15,7 +15,10 @@ package final class APISource: ObjectSource {
   package private(set) var traits = SourceTraits()
   /// The preferred `apiVersion` of each served resource by its qualified name, once it is known.
   private var discovered: (kinds: SourceKinds, apiVersions: [ByteString: ByteString])?
-  private var resourceVersion: ByteString?
+  /// The resources in Keelson's own store, once they are known. At a kube-apiserver there are none.
+  private var keelsonResources: Set<ByteString>?
+  /// The `resourceVersion` of the first list of each resource.
+  private var resourceVersions: [ByteString: ByteString] = [:]
 
   /// A page of the largest objects must fit into one response.
   private static let pageObjects = 100
@@ -134,6 +137,7 @@ package final class APISource: ObjectSource {
       let query: Parameters = [
         ("limit", ByteString(Self.pageObjects)), ("fieldSelector", selection.fieldHint ?? ""),
       ]
+      let resourceVersion = try await resourceVersion(for: type.qualifiedName)
       let start: Parameters =
         resourceVersion.map { [("resourceVersion", $0), ("resourceVersionMatch", "Exact")] } ?? []
       try await pages(query: query, start: start, pass) {
@@ -141,11 +145,37 @@ package final class APISource: ObjectSource {
         if isFiltered {
           completeness = .partial(lacking: "those outside the namespaces in which you have access")
         }
-        resourceVersion = resourceVersion ?? page.string("metadata", "resourceVersion")
+        // The lists of some aggregated APIs have no version.
+        let version = page.string("metadata", "resourceVersion")
+        resourceVersions[type.qualifiedName] = version.isEmpty ? nil : version
         return page
       }
     }
     return completeness
+  }
+
+  /// Returns the `resourceVersion` at which a resource must be listed to match the earlier lists.
+  ///
+  /// Only the resources of one store share their revisions. An aggregated API has a store of its
+  /// own, and a kube-apiserver does not tell which resources it keeps in another etcd.
+  private func resourceVersion(for resource: ByteString) async throws -> ByteString? {
+    if let own = resourceVersions[resource] { return own }
+    if resourceVersions.isEmpty { return nil }
+
+    if keelsonResources == nil {
+      let probe = try await probeKeelson()
+      let isOtherServer = probe.status == 403 || probe.status == 404
+      let kinds = isOtherServer ? [] : try Self.accepted(probe).list("items")
+      keelsonResources = Set(kinds.map { $0.string("resource") })
+    }
+    guard let shared = keelsonResources, shared.contains(resource) else { return nil }
+    return resourceVersions.first { shared.contains($0.key) }?.value
+  }
+
+  /// Asks for the kinds that Keelson stores, which every user may do.
+  private func probeKeelson() async throws -> (status: Int, body: Value) {
+    try await client.send(
+      "GET", String(InspectionEndpoint.search.rawValue), query: [("kinds", "true")])
   }
 
   func pages(
@@ -208,9 +238,7 @@ package final class APISource: ObjectSource {
   /// A kube-apiserver responds with 403 to most users, which would suggest a missing role.
   package func requireKeelson(for feature: String, after status: Int?) async throws {
     guard status == 403 || status == 404 else { return }
-    let probe = try await client.send(
-      "GET", String(InspectionEndpoint.search.rawValue), query: [("kinds", "true")])
-    if probe.status == 200 { return }
+    if try await probeKeelson().status == 200 { return }
     // A user who is denied everything, as after a refused impersonation, needs the first error.
     guard try await client.send("GET", "/apis").status == 200 else { return }
     throw SourceFailure(
