@@ -131,6 +131,10 @@ struct KubePreflight: AsyncParsableCommand {
     let command = [try InstalledPrograms.server(), "translate-apiserver-manifest", manifest]
     let output = try Subprocess.output(of: command, bytesMax: Self.reportBytes, isInteractive: true)
     let report = String(decoding: output, as: UTF8.self)
+    if let reason = report.split(separator: "\n").first, reason.hasPrefix("error: ") {
+      throw Failure(.error, String(reason.trimmingPrefix("error: ")))
+    }
+
     Output.write(report)
     return report.split(separator: "\n").count { $0.hasPrefix("problem: ") }
   }

@@ -199,6 +199,10 @@ class Inheritance(Case):
         for text in ("--enable-admission-plugins=Priority\n", "--disable-admission-plugins=NodeRestriction\n"):
             self.assertIn(text, refused.stdout)
         self.assertIn("runs kube-apiserver directly", self.preflight("etcd").stderr)
+        broken = self.folder / "broken.yaml"
+        broken.write_text("kind: Pod\nmetadata:\n\tname: a\n")
+        failure = run(CONTROL, "--endpoints", member.endpoint, "kube", "preflight", "--apiserver-manifest", broken)
+        self.assertRegex(failure.stderr, r"\AError: \S+/broken.yaml:3:1: .*\n\Z")
 
         sign_in = self.folder / "authentication.json"
         empty = {"apiVersion": "apiserver.config.k8s.io/v1", "kind": "AuthenticationConfiguration", "jwt": []}
