@@ -14,6 +14,9 @@ struct KubeCan: AsyncParsableCommand {
       The command evaluates RBAC and the Node authorizer, as the Kubernetes API does. The command \
       shows what allows the request, or says what is missing. The exit code is 0 for yes and 1 for \
       no, as in 'kubectl auth can-i'.
+
+      With the etcd API, the user's groups are by default those of the valid certificates that \
+      'kube users' lists.
       """,
     examples: [
       "keelsonctl kube can ann create deployments -n shop",
@@ -50,7 +53,9 @@ struct KubeCan: AsyncParsableCommand {
       words[1], words[2], subresource: subresource ?? "",
       namespace: scope.namespace(in: source) ?? "")
     if let warning { Output.writeError("Warning: \(TerminalText.printable(warning))\n") }
-    let requester = AccessSubject(ByteString(words[0])).user(in: group.map(ByteString.init))
+
+    let subject = AccessSubject(ByteString(words[0]))
+    let (requester, note) = await target.user(subject, in: group)
     var access = try await ClusterAccess(source)
     let explanation = try await access.explain(request, by: requester)
     // What cannot be read may be what allows the request.
@@ -60,6 +65,13 @@ struct KubeCan: AsyncParsableCommand {
     }
     let lines = explanation.lines.map { TerminalText.printable($0) + "\n" }
     Output.write((explanation.isAllowed ? "yes\n" : "no\n") + lines.joined())
-    if !explanation.isAllowed { throw Failure(.error, "") }
+    if let note { Output.writeError("Note: \(TerminalText.printable(note))\n") }
+    if explanation.isAllowed { return }
+
+    if group.isEmpty, subject.account == nil {
+      let groups = TerminalText.printable(requester.groups.joined(separator: ", "))
+      Output.writeError("Not seen: membership in other groups than \(groups); --group names them\n")
+    }
+    throw Failure(.error, "")
   }
 }

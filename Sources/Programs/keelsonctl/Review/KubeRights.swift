@@ -11,6 +11,9 @@ struct KubeRights: AsyncParsableCommand {
     discussion: """
       The namespace * stands for the whole cluster. A user's groups come with the credential, so \
       name them with --group.
+
+      With the etcd API, they are by default those of the valid certificates that 'kube users' \
+      lists.
       """,
     examples: [
       "keelsonctl kube rights ann --group devs -n shop",
@@ -31,8 +34,12 @@ struct KubeRights: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    let user = try AccessSubject(arguments: words).user(in: group.map(ByteString.init))
-    review.print(
-      try await review.target(global, namespace: namespace).access(in: namespace).rights(of: user))
+    let subject = try AccessSubject(arguments: words)
+    let target = try await review.target(global, namespace: namespace)
+    let (user, note) = await target.user(subject, in: group)
+
+    var report = try await target.access(in: namespace).rights(of: user)
+    if let note { report.notes.append(note) }
+    review.print(report)
   }
 }
