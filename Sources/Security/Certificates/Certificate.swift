@@ -64,19 +64,9 @@ final class Certificate {
       && X509_gmtime_adj(X509_getm_notBefore(pointer), Int(begin - now)) != nil
       && X509_gmtime_adj(X509_getm_notAfter(pointer), Int(description.validSeconds)) != nil
       && X509_set_pubkey(pointer, key.pointer) == 1
-    let subject = unsafe X509_get_subject_name(pointer)
-    let organizations = description.organizations.map { ("O", $0) }
-    for (field, value) in organizations + [("CN", description.commonName)]
-    where !value.isEmpty {
-      let bytes = Bytes(value.utf8)
-      guard (1...64).contains(bytes.count), !bytes.contains(0) else {
-        throw CertificateError("\"\(value)\" does not fit into a subject: 1 to 64 bytes do")
-      }
-      isDone =
-        unsafe isDone
-        && X509_NAME_add_entry_by_txt(
-          subject, field, MBSTRING_UTF8, bytes, Int32(bytes.count), -1, 0) == 1
-    }
+    try unsafe SubjectText.add(
+      commonName: description.commonName, organizations: description.organizations,
+      to: X509_get_subject_name(pointer))
     let issuerName = unsafe X509_get_subject_name(issuer?.pointer ?? pointer)
     isDone = unsafe isDone && X509_set_issuer_name(pointer, issuerName) == 1
     guard isDone else { throw CertificateError("no certificate can be made: \(LibraryError.last)") }
@@ -98,9 +88,6 @@ final class Certificate {
       && X509_set_issuer_name(pointer, X509_get_subject_name(issuer.pointer)) == 1
     guard isDone else { throw CertificateError("no certificate can be made: \(LibraryError.last)") }
   }
-
-  /// libcrypto's `MBSTRING_UTF8`, a macro that Swift does not import. It equals `MBSTRING_FLAG`.
-  private var MBSTRING_UTF8: Int32 { 0x1000 }
 
   /// Sets a random 159-bit serial number, which is unpredictable and positive (RFC 5280, section 4.1.2.2).
   private func setSerialNumber() -> Bool {

@@ -75,8 +75,49 @@ public final class CertificateRequest {
   }
 }
 
-/// Decodes the attributes of an X.509 name.
+extension CertificateRequest {
+  /// Generates a P-256 key, and a request for it. Both are returned in PEM.
+  package static func make(commonName: String, organizations: [String]) throws(CertificateError)
+    -> (request: Bytes, privateKey: Bytes)
+  {
+    let key = try PrivateKey()
+    guard let request = unsafe X509_REQ_new() else { throw CertificateError("no memory") }
+    defer { unsafe X509_REQ_free(request) }
+
+    try unsafe SubjectText.add(
+      commonName: commonName, organizations: organizations, to: X509_REQ_get_subject_name(request))
+    guard unsafe X509_REQ_set_pubkey(request, key.pointer) == 1,
+      unsafe X509_REQ_sign(request, key.pointer, EVP_sha256()) > 0
+    else { throw CertificateError("cannot sign a certificate request: \(LibraryError.last)") }
+
+    let pem = unsafe PEMText.write { bio in unsafe PEM_write_bio_X509_REQ(bio, request) }
+    return (pem, key.pem)
+  }
+}
+
+/// Encodes and decodes the attributes of an X.509 name.
 enum SubjectText {
+  /// libcrypto's `MBSTRING_UTF8`, a macro that Swift does not import. It equals `MBSTRING_FLAG`.
+  private static let utf8Encoding: Int32 = 0x1000
+
+  /// Adds the attributes that are not empty to a name.
+  static func add(commonName: String, organizations: [String], to subject: OpaquePointer?)
+    throws(CertificateError)
+  {
+    let attributes = organizations.map { ("O", $0) } + [("CN", commonName)]
+    for (field, value) in attributes where !value.isEmpty {
+      let bytes = Bytes(value.utf8)
+      guard (1...64).contains(bytes.count), !bytes.contains(0) else {
+        throw CertificateError("\"\(value)\" does not fit into a subject: 1 to 64 bytes do")
+      }
+      let result = unsafe X509_NAME_add_entry_by_txt(
+        subject, field, utf8Encoding, bytes, Int32(bytes.count), -1, 0)
+      guard result == 1 else {
+        throw CertificateError("cannot add \"\(value)\" to a subject: \(LibraryError.last)")
+      }
+    }
+  }
+
   /// Returns the attribute at an index as a string; nil if it is missing or not a string.
   static func text(at place: Int32, of subject: OpaquePointer?) -> String? {
     guard place >= 0,

@@ -15,6 +15,9 @@ public struct Kubeconfig: Hashable, Sendable {
   public var serverName: ByteString?
   /// The name of the cluster, the context and the user. If nil, they are `keelson`, `keelson` and `user`.
   package var name: ByteString?
+  package var proxyURL: ByteString?
+  /// The context's default namespace.
+  package var namespace: ByteString?
 
   private static let defaultName: ByteString = "keelson"
 
@@ -36,7 +39,14 @@ public struct Kubeconfig: Hashable, Sendable {
     let user = Value.string(name ?? user).jsonText
     let name = name.map { Value.string($0).jsonText } ?? Self.defaultName
     let token = token.map { "\n    token: \($0)" } ?? ""
-    let serverName = serverName.map { "\n    tls-server-name: \(Value.string($0).jsonText)" } ?? ""
+    func field(_ key: ByteString, _ value: ByteString?) -> ByteString {
+      value.map { "\n    \(key): \(Value.string($0).jsonText)" } ?? ""
+    }
+    let route = field("tls-server-name", serverName) + field("proxy-url", proxyURL)
+    // Without CAs, clients use those of their system.
+    let authorities =
+      caCertificate.isEmpty
+      ? "" : "\n    certificate-authority-data: \(Base64.encoded(caCertificate))"
     // Java's fabric8 client takes every PKCS #8 key for RSA.
     let privateKey = traditionalForm(ofKey: privateKey)
     return """
@@ -45,8 +55,7 @@ public struct Kubeconfig: Hashable, Sendable {
       clusters:
       - name: \(name)
         cluster:
-          server: \(server)\(serverName)
-          certificate-authority-data: \(Base64.encoded(caCertificate))
+          server: \(server)\(route)\(authorities)
       users:
       - name: \(user)
         user:
@@ -56,7 +65,7 @@ public struct Kubeconfig: Hashable, Sendable {
       - name: \(name)
         context:
           cluster: \(name)
-          user: \(user)
+          user: \(user)\(field("namespace", namespace))
       current-context: \(name)
 
       """

@@ -129,13 +129,10 @@ struct KubeInitCluster: AsyncParsableCommand {
       let cluster = (try? reader.next())?.value.list("clusters").first
       if let last = cluster?[path: "cluster", "server"]?.string { return String(last) }
     }
-    let subset = try await object("endpoints", "default", "kubernetes")?.list("subsets").first
-    guard let address = subset?.list("addresses").first, let port = subset?.list("ports").first
-    else {
+    guard let advertised = try await store.advertisedServer() else {
       throw .badArguments(
         "no member serves the Kubernetes API on an address that nodes can reach: give --server")
     }
-    let host = address.string("ip")
-    return "https://\(host.contains(":") ? "[\(host)]" : host):\(port.number("port"))"
+    return advertised
   }
 }

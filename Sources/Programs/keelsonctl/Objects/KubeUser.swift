@@ -1,33 +1,53 @@
 internal import ArgumentParser
-internal import Glibc
+internal import KeelsonDocuments
+internal import KeelsonAPIMachinery
 internal import KeelsonAuthentication
 internal import KeelsonCertificates
-internal import KeelsonClient
-internal import KeelsonDescriptors
+internal import KeelsonKubernetesConnection
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
 internal import KeelsonPrimitives
+internal import KeelsonURLs
 
 struct KubeUser: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "user",
-    abstract: "Writes a kubeconfig for a user of the Kubernetes API, with a new certificate.",
-    usage: "keelsonctl kube user <name> [options]",
+    abstract: "Adds a user: writes a kubeconfig, and can bind a role in a namespace.",
+    usage: "keelsonctl kube user <name> [-n <namespace> --clusterrole <role>] [options]",
     discussion: """
-      The certificate contains the name and the groups of the user. RBAC determines the user's \
-      permissions. 'keelsonctl kube revoke' revokes the certificate before it expires. If \
-      authentication is enabled, only root can run this command.
+      The kubeconfig has a new certificate with the user's name and groups. The command tests it, \
+      and warns if the role lets the user become cluster-admin. To add a role later, run it again: \
+      it keeps the user's kubeconfig.
+
+      Through the Kubernetes API, it creates and approves a CertificateSigningRequest.
+
+      With the etcd API, it signs the certificate itself, which only root can do if authentication \
+      is enabled. 'keelsonctl kube revoke' revokes a certificate before it expires.
       """,
     examples: [
-      "keelsonctl kube user ann --group devs --days 30",
-      "kubectl --kubeconfig ann.kubeconfig auth whoami",
+      "keelsonctl kube user ann -n shop --clusterrole edit",
+      "keelsonctl kube user bob --group devs --days 30",
+      "kubectl --kubeconfig ann.kubeconfig get pods",
     ])
+
+  @Option(
+    name: [.customShort("n"), .long], valueName: "name",
+    help: "The namespace of the role, and the default one in the new kubeconfig.")
+  var namespace: String?
+
+  @Option(
+    valueName: "name", help: "Bind this ClusterRole in the namespace, such as view, edit or admin.")
+  var clusterrole: String?
+
+  @Option(valueName: "name", help: "Bind this Role of the namespace.")
+  var role: String?
 
   @Option(valueName: "name", help: "A group that the user is in; may be repeated.")
   var group: [String] = []
 
   @Option(
     valueName: "url",
-    help:
-      "The address of the Kubernetes API (default: port 6443 on the host of the first endpoint).")
+    help: "Where the user reaches the Kubernetes API (default: at the server that you use).")
   var server: String?
 
   @Option(valueName: "days", help: "How many days the certificate is valid (default: 365).")
@@ -40,48 +60,135 @@ struct KubeUser: AsyncParsableCommand {
 
   @OptionGroup var user: KubeUserArgument
   @OptionGroup var signing: SigningOptions
-  @OptionGroup var encryption: EncryptionOptions
+  @OptionGroup var cluster: ServerOptions
 
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
     let name = try user.name(for: "user")
-    let requested = try days.map(CertificateDays.seconds)
-    let path = out ?? "\(name).kubeconfig"
-    if out == nil, !CertificateFiles.isName(path) {
-      throw Failure.badArguments("\"\(name)\" is not a valid file name: give one with --out")
+    let request = UserRequest(
+      name: name, groups: group, seconds: try days.map(CertificateDays.seconds))
+    let binding = try binding(for: name)
+    let file = try KubeconfigOutput(out, for: name)
+
+    // Issuing records the certificate, so whatever can fail is tried first.
+    let keepsFile = file.exists && binding != nil && days == nil
+    if !keepsFile { try file.checkIsNew() }
+    let enrollment = try await enrollment(changesObjects: binding != nil)
+    try await checkNamespace(in: enrollment)
+    let plan = try await binding?.plan(in: enrollment)
+
+    let session: UserSession?
+    if keepsFile {
+      session = try await file.existingSession(of: request, in: enrollment)
+      Self.say("Kept \(file.path), which already works for \(name)")
+    } else {
+      session = try await issue(request, into: file, by: enrollment, isBound: binding != nil)
     }
-    // Issuing records the certificate, so the usual reason for not saving it is ruled out first.
-    if path != "-", unsafe access(path, F_OK) == 0 {
-      errno = EEXIST
-      throw Failure.ofSystem(path)
+
+    if let plan {
+      try await plan.execute(in: enrollment)
+      try await plan.confirm(by: session)
+      await plan.warnOfEscalation(as: group, in: enrollment)
     }
-    let session = try Session(global)
-    let store = try encryption.store(session.client)
-    let issuer = try await signing.issuer(in: store)
-    let trusted =
-      try signing.certificateAuthority.map(CABundle.certificates) ?? issuer.authorities.published
-    let pair = try await issuer.issue(name, groups: group, seconds: requested)
-    let file = Kubeconfig(
-      server: ByteString(server ?? Self.address(of: session.settings.endpoints.first ?? "")),
-      caCertificate: trusted, user: ByteString(name), certificate: pair.certificate,
-      privateKey: pair.privateKey)
-    if path == "-" { return Output.write(file.text) }
-    try Self.write(String(file.text), to: path)
-    Output.write(path + "\n")
+    file.printPath()
   }
 
-  /// Returns the default URL of the Kubernetes API on the host of an etcd endpoint.
-  static func address(of endpoint: String) -> String {
-    let url = SplitURL(ByteString(endpoint))
-    return "https://\(url.isBracketed ? "[\(url.host)]" : url.host):6443"
+  private func binding(for user: String) throws(Failure) -> UserBinding? {
+    if let complaint = namespace.map(ByteString.init).flatMap(NamespaceName.errorMessage) {
+      throw .badArguments("--namespace \(complaint)")
+    }
+    if role != nil, clusterrole != nil {
+      throw .badArguments("--role and --clusterrole exclude each other")
+    }
+    guard let name = role ?? clusterrole else { return nil }
+    guard let namespace else {
+      throw .badArguments(
+        "give the role's namespace with -n; for all namespaces, use "
+          + "'kubectl create clusterrolebinding'")
+    }
+    return UserBinding(
+      user: user, roleType: role == nil ? .clusterRoles : .roles, role: name, namespace: namespace)
   }
 
-  /// Creates a file that only its owner can read.
-  private static func write(_ text: String, to path: String) throws(Failure) {
-    let descriptor = unsafe open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { throw Failure.ofSystem(path) }
-    defer { close(descriptor) }
-    guard Descriptor.write(Bytes(text.utf8), to: descriptor) else { throw Failure.ofSystem(path) }
+  private func enrollment(changesObjects: Bool) async throws -> any UserEnrollment {
+    if let client = try cluster.client(global) {
+      return try APIEnrollment(client, signing, server: server)
+    }
+    return try await StoreEnrollment(
+      global, cluster.encryption, signing, server: server, for: changesObjects ? .unconfirmed : nil)
   }
+
+  private func checkNamespace(in enrollment: any UserEnrollment) async throws {
+    guard let namespace else { return }
+    let source = try await enrollment.source()
+    guard try await source.object(.namespaces, namespace: nil, name: ByteString(namespace)) == nil
+    else { return }
+    throw Failure(
+      .error, "there is no namespace \"\(namespace)\": run 'kubectl create namespace \(namespace)'")
+  }
+
+  /// Issues a certificate, and writes it with the first server that accepts it.
+  /// - Returns: nil if the kubeconfig could not be tested.
+  private func issue(
+    _ request: UserRequest, into file: KubeconfigOutput, by enrollment: any UserEnrollment,
+    isBound: Bool
+  ) async throws -> UserSession? {
+    let pair = try await enrollment.issue(request)
+    let candidates = enrollment.servers.map { server in
+      var kubeconfig = enrollment.kubeconfig(for: request.name, pair, at: server)
+      kubeconfig.namespace = namespace.map(ByteString.init)
+      return kubeconfig
+    }
+
+    var failures: [Failure] = []
+    for kubeconfig in candidates {
+      let session: UserSession
+      do {
+        session = try await UserSession(kubeconfig.text, of: request, in: enrollment)
+      } catch {
+        failures.append(Failure(error))
+        continue
+      }
+      try file.write(kubeconfig)
+      report(session, of: request)
+      return session
+    }
+
+    // The given server may be one that only the user can reach. Scripts also use the etcd API to
+    // issue certificates for a server that is not running yet.
+    let isOutOfReach = server != nil && failures[0].status == .badConnection
+    let mayBeEarly = enrollment is StoreEnrollment && !isBound
+    let advice = "--server sets the server's address, and --certificate-authority its CA"
+    guard isOutOfReach || mayBeEarly else {
+      throw Failure(
+        failures[0].status,
+        "nothing was written, because the kubeconfig would not work: "
+          + "\(TerminalText.printable(failures[0].message))\n\(advice)")
+    }
+    try file.write(candidates[0])
+    Self.say("Warning: the kubeconfig does not work from here: \(failures[0].message); \(advice)")
+    return nil
+  }
+
+  private func report(_ session: UserSession, of request: UserRequest) {
+    let server = session.client.access.server
+    let expiry = session.expiry.map { ", and expires at \(Timestamp.text($0))" } ?? ""
+    Self.say("The kubeconfig works at \(server.authority)\(expiry)")
+
+    if let seconds = request.seconds, let end = session.expiry,
+      end < WallClock.seconds + seconds - Self.expiryToleranceSeconds
+    {
+      Self.say("Warning: the signer has shortened the validity that --days asks for")
+    }
+    if server.isLoopback, self.server == nil {
+      Self.say("Note: that address works only on this machine; --server sets another one")
+    }
+  }
+
+  /// Signers date certificates back by some minutes, and clocks differ.
+  private static let expiryToleranceSeconds: Int64 = 3_600
+
+  /// Writes a line to standard error, because scripts read the file's name from standard output.
+  static func say(_ line: String) { Output.writeError(TerminalText.printable(line) + "\n") }
 }

@@ -40,7 +40,6 @@ struct SigningOptions: ParsableArguments {
     }
     return bundle
   }
-
 }
 
 /// Issues the client certificates of users.
@@ -79,6 +78,5 @@ struct UserIssuer {
     do { _ = try await store.client.commit(transaction) } catch {
       Output.writeError("Warning: 'kube users' will not list this certificate: \(error.message)\n")
     }
-
   }
 }

@@ -21,7 +21,7 @@ enum HelpPage {
     // The page ends with kubectl's flags, which include the first two.
     var hidden: [String] = [
       "--kubeconfig", "--context", "--concurrency", "-w, --watch", "--watch-only",
-      "--output-watch-events",
+      "--output-watch-events", "--kube-ca-",
     ]
     if !page.contains("\n  --snapshot ") {
       hidden += ["--etcd-prefix", "--encryption-provider-config", "--allow-unencrypted"]

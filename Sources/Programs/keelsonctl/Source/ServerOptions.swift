@@ -79,7 +79,10 @@ enum Change {
 extension KeelsonStore {
   /// Connects to the etcd API. Before a change it names the server, which may not be kubectl's.
   init(_ global: ConnectionOptions, _ keys: EncryptionKeys, for change: Change?) async throws {
-    let session = try Session(global)
+    try await self.init(Session(global), keys, for: change)
+  }
+
+  init(_ session: Session, _ keys: EncryptionKeys, for change: Change?) async throws {
     self.init(session.client, keys)
     guard let change else { return }
     let server = session.settings.endpoints.joined(separator: ",")

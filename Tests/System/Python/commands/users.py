@@ -1,0 +1,165 @@
+"""`kube user` through both APIs, and what the access review knows of its users."""
+
+import json
+import re
+import unittest
+from pathlib import Path
+
+from harness import PEERS, PORTS, EnvtestFiles, Member, kubeconfig, until
+from proxies import Proxy
+from support import Commands
+
+GUIDE = Path(__file__).parents[4] / "docs/access.md"
+
+
+class Users(Commands):
+    def user_can(self, request, file="ann.kubeconfig"):
+        return self.command(f"kubectl --kubeconfig {file} auth can-i {request}", code=None).stdout == "yes\n"
+
+
+class AtMember(Users):
+    def setUp(self):
+        super().setUp()
+        self.member = self.use(Member(self, "--unsafe-no-fsync").start())
+        self.control = f"keelsonctl --endpoints {self.member.endpoint} kube"
+        self.command("kubectl create namespace shop")
+        # A privileged pod on this node could read the cluster's keys.
+        self.member.create("/api/v1/nodes", {"metadata": {"name": "n", "labels": {"node-role.kubernetes.io/control-plane": ""}}})
+
+    def ctl(self, line, **options):
+        return self.command(f"{self.control} {line}", **options)
+
+    def state(self):
+        """Returns the certificates, CSRs, bindings and files that the command may add."""
+        objects = self.command("kubectl get csr,rolebindings -A -o name").stdout
+        return self.ctl("users").stdout, objects, {file.name: file.read_text() for file in self.folder.glob("*.kubeconfig")}
+
+    def test_guide(self):
+        section = GUIDE.read_text().partition("## Add a user")[2].partition("\n## ")[0]
+        session = re.findall(r"(?s)```console\n(.*?)```", section)[0]
+        for line, shown in re.findall(r"(?m)^\$ (.*)\n((?:[^$].*\n)*)", session):
+            result = self.command(line)
+            self.assertEqual(re.sub(r"\d+", "", result.stderr + result.stdout), re.sub(r"\d+", "", shown))
+        self.assertEqual(self.plugin("check-access").stdout, "No findings.\n")
+        self.assertFalse(self.user_can("create deployments -n default"))
+        self.assertEqual((self.folder / "ann.kubeconfig").stat().st_mode & 0o777, 0o600)
+
+    def test_both_apis(self):
+        for name, run in ("ann", self.plugin), ("bob", self.ctl):
+            file = f"{name}.kubeconfig"
+            self.command(f"kubectl create namespace {name}")
+            first = run(f"user {name} -n {name} --clusterrole edit --group devs --days 3")
+            self.assertEqual(first.stdout, file + "\n")
+            self.assertIn(f"works at 127.0.0.1:{self.member.port}", first.stderr)
+            self.assertTrue(self.user_can("create deployments", file))
+            self.assertIn("devs", self.command(f"kubectl --kubeconfig {file} auth whoami").stdout)
+
+            self.assertIn(f"{name} can become cluster-admin", first.stderr)
+            self.command(re.findall("kubectl label .*", first.stderr)[0])
+            self.plugin("check-access")
+
+            before = self.state()
+            again = run(f"user {name} -n {name} --clusterrole edit")
+            self.assertEqual((again.stdout, again.stderr.count("Kept")), (first.stdout, 2))
+            self.assertNotIn("Warning", again.stderr)
+            self.assertEqual(self.state(), before)
+
+            self.command(f"kubectl create role {name} -n shop --verb get --resource pods/log --resource-name web")
+            run(f"user {name} -n shop --role {name}")
+            self.assertTrue(self.user_can("get pods/web --subresource log -n shop", file))
+            self.assertEqual(self.state()[2], before[2])
+
+    def test_slips(self):
+        self.plugin("user ann")
+        self.write("notes.kubeconfig", "notes")
+        self.command("kubectl create rolebinding bob-view -n shop --clusterrole view --user carol")
+        before = self.state()
+        for run in self.plugin, self.ctl:
+            for line, code, error in [
+                ("bob -n shpo --clusterrole edit", 1, "kubectl create namespace shpo"),
+                ("bob -n shop --clusterrole edti", 1, "view, edit and admin"),
+                ("bob -n shop --role edit", 1, "use --clusterrole"),
+                ("bob --clusterrole edit", 128, "with -n"),
+                ("bob -n shop --clusterrole view", 1, "other subjects"),
+                ("bob --out missing/bob", 6, "no such file"),
+                ("ann", 6, "file exists"),
+                ("ann -n shop --clusterrole edit --days 2", 6, "file exists"),
+                ("ann -n shop --clusterrole edit --group devs", 6, 'not in the group "devs"'),
+                ("bob -n shop --clusterrole edit --out ann.kubeconfig", 6, 'for "ann"'),
+                ("notes -n shop --clusterrole edit", 6, "file exists"),
+            ]:
+                self.assertIn(error, run(f"user {line}", code=code).stderr, line)
+        self.assertIn("system:masters", self.plugin("user bob --group system:masters", code=1).stderr)
+        self.assertIn("--certificate-authority", self.plugin("user bob --insecure-skip-tls-verify", code=128).stderr)
+        self.assertEqual(self.state(), before)
+
+        # Ann may ask for a certificate, but neither approve it nor bind a role.
+        self.command("kubectl create clusterrole asker --verb create,delete,get --resource csr,namespaces,clusterroles,rolebindings")
+        self.command("kubectl create clusterrolebinding asker --clusterrole asker --user ann")
+        self.assertIn("approval", self.plugin("user bob --kubeconfig ann.kubeconfig", code=1).stderr)
+        self.assertIn("not currently held", self.plugin("user bob -n shop --clusterrole edit --kubeconfig ann.kubeconfig", code=1).stderr)
+        self.assertEqual(self.state(), before)
+
+    def test_other_servers(self):
+        closed = f"https://127.0.0.1:{next(PORTS)}"
+        unreached = self.ctl(f"user ann -n shop --clusterrole view --server {closed}")
+        self.assertIn("does not work from here", unreached.stderr)
+        self.assertIn(closed, (self.folder / "ann.kubeconfig").read_text())
+
+        self.assertIn("https://", self.ctl(f"user bob -n shop --clusterrole view --server 127.0.0.1:{self.member.port}", code=128).stderr)
+
+        self.command("keelsonctl pki ca --dir other")
+        wrong = "--kube-ca-file other/ca.crt --kube-ca-key-file other/ca.key"
+        self.assertIn("nothing was written", self.ctl(f"user bob -n shop --clusterrole view {wrong}", code=2).stderr)
+        self.assertIn("does not work from here", self.ctl(f"user bob {wrong}").stderr)
+
+        proxy = Proxy(self, "socks5", self.member.port, "admin:secret")
+        self.command(f"kubectl config set-cluster keelson --proxy-url socks5://admin:secret@{proxy.address} --tls-server-name localhost")
+        written = self.plugin("user carol --out -").stdout
+        self.assertIn(f'proxy-url: "{proxy.url}"', written)
+        self.assertIn('tls-server-name: "localhost"', written)
+
+    def test_recorded_groups(self):
+        self.ctl("user ann --group devs")
+        self.command("kubectl create rolebinding devs -n shop --clusterrole edit --group devs")
+        question = "can ann get secrets -n shop"
+        self.assertIn("certificates of ann: devs", self.ctl(question).stderr)
+        self.assertIn("secrets", self.ctl("rights ann").stdout)
+        self.ctl(f"{question} --group staff", code=1)
+        self.assertIn("--group", self.plugin(question, code=1).stderr)
+
+        self.ctl("revoke ann")
+        self.assertIn("--group", self.ctl(question, code=1).stderr)
+
+
+class AtKubeAPIServer(Users):
+    def test_user_and_separate_events(self):
+        files, port = EnvtestFiles(self.folder), next(PORTS)
+        stores = [self.start_etcd(PEERS / "bin/etcd")[1] for _ in range(2)]
+        flags = ["--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none", f"--etcd-servers-overrides=/events#{stores[1]}"]
+        server = self.start(PEERS / "kubernetes/bin/kube-apiserver", *files.flags(port, stores[0]), *flags)
+        admin = files.client(port)
+        server.wait_until(lambda: all(admin.status(path) == 200 for path in ("/readyz", "/api/v1/namespaces/default")))
+        config = kubeconfig(self.folder / "config", port, files.serving_ca.certificate, files.admin)
+        self.environment["KUBECONFIG"] = str(config)
+        self.start(
+            PEERS / "kubernetes/bin/kube-controller-manager",
+            f"--kubeconfig={config}",
+            "--secure-port=0",
+            "--leader-elect=false",
+            "--controllers=csrsigning,clusterrole-aggregation",
+            f"--cluster-signing-cert-file={files.client_ca.certificate}",
+            f"--cluster-signing-key-file={files.client_ca.key}",
+        )
+
+        # The revisions of the Events' store have nothing to do with those of the Services.
+        event = {"metadata": {"name": "first"}, "involvedObject": {"kind": "Pod", "name": "web", "namespace": "default"}}
+        admin.create("/api/v1/namespaces/default/events", event)
+        self.assertIn("event/first", self.plugin("get services,events -o name").stdout)
+
+        until(lambda: json.loads(self.command("kubectl get clusterrole view -o json").stdout)["rules"], "the aggregated role")
+        self.assertIn("shortened", self.plugin("user ann -n default --clusterrole view --days 30").stderr)
+        self.assertTrue(self.user_can("list pods"))
+
+
+unittest.main()
