@@ -154,7 +154,8 @@ package final class StoreSource: ObjectSource {
   ) async throws -> HistoryGaps {
     guard let history else { throw SourceFailure("manifests have no history") }
     if query.usesBackups {
-      throw SourceFailure("--from-backups needs --kubeconfig; --target reads a backup directly")
+      throw SourceFailure(
+        "--from-backups needs --kubeconfig; --backup-target reads a backup directly")
     }
     if let readArchivedVersions { return try readArchivedVersions(key, query.since, body) }
 

@@ -75,9 +75,10 @@ extension Target {
   }
 
   /// Returns the members of the set `shop`, as `applyset status` describes them.
-  func members() async throws -> [Value] {
-    try await ApplySetReport(in: store, for: DirectAdmission())
-      .response(to: AtomicRequest(QueryParameters("applySet=shop&view=status").all)).list("members")
+  func members(withDiffs: Bool = false) async throws -> [Value] {
+    let query = QueryParameters("applySet=shop&view=status" + (withDiffs ? "&diff=true" : ""))
+    return try await ApplySetReport(in: store, for: DirectAdmission())
+      .response(to: AtomicRequest(query.all)).list("members")
   }
 
   /// Applies files as a member applies its manifests folder.

@@ -24,7 +24,7 @@ package struct ApplySetReport {
   package var root = Bytes(ResourceType.root.utf8)
 
   /// The resource on which users need the verb `read` to see past states.
-  private static let history = ResourceType(
+  static let history = ResourceType(
     virtual: "history", GroupVersionKind(apiVersion: AtomicRequest.apiVersion, kind: "History"),
     isNamespaced: true)
 
@@ -47,8 +47,9 @@ package struct ApplySetReport {
       if case .changes(let number) = view {
         return response.with("changes", .array(try await changes(in: number, history)))
       }
+      let members = try await members(of: set, history, withDiffs: request.options.showsDifferences)
       return response.with("set", Self.summary(of: set, history.versions.last))
-        .with("members", .array(try await members(of: set, history)))
+        .with("members", .array(members))
     } catch let failure as StoreFailure {
       throw APIError(failure)
     } catch { throw error as? APIError ?? .internalError("\(error)") }

@@ -13,12 +13,14 @@ internal import KeelsonStoredObjects
 extension Inspection {
   /// Finds objects by a part of their name, or by their owner's UID, in the resources that the user
   /// may list. With `kinds`, it returns the resources instead, and with `namespaces` those in which
-  /// the user has a RoleBinding and may list something.
+  /// the user has a RoleBinding and may list something. With `kinds` and `counts`, it returns the
+  /// resources that the user may list, with the number of their objects.
   func search(by user: UserInfo) throws(APIError) -> Value {
     var seen: Set<ByteString> = []
     let types = table.types.filter { seen.insert($0.storagePath).inserted }
       .sorted { isOrdered($0.prefix(), before: $1.prefix()) }
     if query.flag("kinds") == true {
+      if query.flag("counts") == true { return try counts(of: types) }
       return .object(["items": .array(types.compactMap(Self.kind))])
     }
     if query.flag("namespaces") == true {
@@ -53,6 +55,25 @@ extension Inspection {
     ]).with("continue", next.map { .string(ByteString(Base64.encoded($0))) })
       .with("omitted", outageOmission)
       .with("columns", columns.map { .array($0.titles.map(Value.string)) })
+  }
+
+  /// The index has the counts, so their cost does not depend on the number of objects.
+  private func counts(of types: [ResourceType]) throws(APIError) -> Value {
+    var items: [Value] = []
+    var denied: Int64 = 0
+    for type in types where type.isNamespaced || namespace == nil {
+      guard let kind = Self.kind(type) else { continue }
+      guard try mayRead(type, in: namespace) else {
+        denied += 1
+        continue
+      }
+
+      var read = RangeOperation(.prefix(type.prefix(namespace: namespace)))
+      read.countOnly = true
+      items.append(kind.with("count", .integer(try context.store.range(read).count)))
+    }
+    return Value.object(["deniedKinds": .integer(denied), "items": .array(items)])
+      .with("omitted", outageOmission)
   }
 
   private static func kind(_ type: ResourceType) -> Value? {
