@@ -59,6 +59,6 @@ async function send(url, signal) {
     const response = await fetch(url, { signal, headers: { authorization: `Bearer ${localStorage.getItem("token")}` } });
     return { status: response.status, body: await response.json() };
   } catch {
-    return { status: 0, body: { message: "keelsonctl ui does not respond" } };
+    return { status: 0, body: { message: "the ui command does not respond" } };
   }
 }

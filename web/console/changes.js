@@ -215,7 +215,8 @@ export function changeDifference(found, version) {
   return more("Read the change from the backups", async () => difference(await get("history", { ...version, backups: true })));
 }
 
-function row(title, { revision, time: moment, author, backups }, load) {
+/** Returns the row of a revision, which opens to the result of `load`. */
+export function row(title, { revision, time: moment, author, backups }, load) {
   const stamp = element("span.muted.stamp", author && element("span.author", authorName(author), " · "), time(moment), ` · revision ${revision}`);
   const node = element("details", { revision, backups }, element("summary", title, stamp));
   node.addEventListener("toggle", () => node.append(deferred(load)), { once: true });

@@ -5,12 +5,15 @@ import { get, getIfAllowed, leaveView, query, takeToken } from "./api.js";
 import { changesView } from "./changes.js";
 import { deferred, directCommands, state } from "./dom.js";
 import { healthView } from "./health.js";
+import { keysView } from "./keys.js";
 import { loadNamespaces } from "./namespaces.js";
 import { objectsView } from "./objects.js";
 import { setsView } from "./sets.js";
 import { storageView } from "./storage.js";
 
-const views = new Map(Object.entries({ changes: changesView, objects: objectsView, access: accessView, health: healthView, storage: storageView, sets: setsView }));
+const views = new Map(Object.entries({
+  changes: changesView, objects: objectsView, access: accessView, health: healthView, storage: storageView, sets: setsView, keys: keysView,
+}));
 const main = document.querySelector("main");
 const tabs = [...document.querySelectorAll("nav a")];
 let session;
@@ -18,6 +21,7 @@ let session;
 async function load(view, parameters, section) {
   if (!views.has(view)) return state("There is no such page");
   session ??= await get("session");
+  if (!session.commands) return loadWithoutKubeconfig(view, parameters);
   directCommands(session);
   document.getElementById("user").textContent = session.username;
   document.getElementById("cluster").textContent = session.cluster;
@@ -29,7 +33,16 @@ async function load(view, parameters, section) {
   }
   session.hasStarted = true;
   for (const tab of tabs) tab.hash = tab.hash.split("?")[0] + query({ namespace: parameters.namespace });
-  return views.get(view)(parameters, section);
+  return views.get(view)(parameters, section, session);
+}
+
+/** A console that has only the etcd API shows only keys. */
+function loadWithoutKubeconfig(view, parameters) {
+  for (const tab of tabs) tab.hidden = tab.hash !== "#/keys";
+  document.getElementById("view-keys").hidden = true;
+  if (view === "keys") return keysView(parameters, undefined, session);
+  history.replaceState(null, "", "#/keys");
+  return render();
 }
 
 /** Returns the first page: the changes or else the objects, in a namespace in which the user has rights. */
@@ -57,7 +70,7 @@ function render() {
 }
 
 function moveFocus(step) {
-  const rows = [...main.querySelectorAll("summary, td a, button.more")].filter((row) => row.checkVisibility());
+  const rows = [...main.querySelectorAll("summary, td a, .kinds a, button.more")].filter((row) => row.checkVisibility());
   rows[Math.max(0, rows.indexOf(document.activeElement) + step)]?.focus();
 }
 

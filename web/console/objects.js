@@ -1,9 +1,11 @@
-// The search, and the page of one object.
+// The kinds with their counts, the search, and the page of one object.
 
 import { get } from "./api.js";
 import { HISTORY_HINT, authorName, change, changeDifference, namespaceOf, omission, warning } from "./changes.js";
 import { namespaceField } from "./namespaces.js";
 import { badge, deferred, element, field, filters, fullName, kindField, link, more, objectLink, state, table, time } from "./dom.js";
+
+const BUILT_IN_HEADINGS = ["Workloads", "Core", "Other Kubernetes groups"];
 
 export async function objectsView(parameters) {
   const { items: kinds } = await get("search", { kinds: true });
@@ -14,9 +16,39 @@ export async function objectsView(parameters) {
     element("h1", "Objects"),
     filters("objects", "Search", field("Name contains", "text", parameters),
       namespaceField(parameters), kindField(kinds, resource)),
-    deferred(() => search(filter, state("No objects match"))),
+    deferred(() => (text || resource ? search(filter, state("No objects match")) : counts(filter))),
   ];
 }
+
+/** Shows the kinds that have objects. */
+async function counts(filter) {
+  const { namespace } = filter;
+  const page = await get("search", { kinds: true, counts: true, namespace });
+  // An earlier release ignores `counts`.
+  if (page.deniedKinds === undefined) return search(filter, state("No objects"));
+  if (!page.items.length) return omission(page) ?? noKindAllowed();
+
+  const present = page.items.filter(({ count }) => count).sort((left, right) => left.kind.localeCompare(right.kind));
+  const groups = Map.groupBy(present, ({ resource }) => heading(resource));
+  const tile = ({ kind, resource, count }) => link("objects", { namespace, resource }, kind, element("span", count.toLocaleString()));
+  const section = (title) => [element("h2", title), element("div.kinds", groups.get(title).map(tile))];
+  const titles = [...new Set([...BUILT_IN_HEADINGS, ...[...groups.keys()].sort()])].filter((title) => groups.has(title));
+  return [
+    titles.length ? titles.map(section) : state("No objects"),
+    omission(page) ?? (page.deniedKinds && element("p.muted", `${page.deniedKinds} kinds were not counted, because you may not list them.`)),
+  ];
+}
+
+/** Kubernetes has many groups with one kind each, so only other groups get a heading of their own. */
+function heading(resource) {
+  const [workloads, core, others] = BUILT_IN_HEADINGS;
+  const group = resource.split(".").slice(1).join(".");
+  if (resource === "pods" || ["apps", "autoscaling", "batch", "policy"].includes(group)) return workloads;
+  if (!group) return core;
+  return group.endsWith(".k8s.io") ? others : group;
+}
+
+const noKindAllowed = () => state("Access denied", "You may not list any kind here. Choose a namespace in which you have rights.");
 
 const objectTable = (objects) => table(["Name", "Kind", "Namespace"],
   objects.map((object) => [object.resource ? objectLink(object) : object.name, object.kind, object.namespace]));
@@ -33,7 +65,7 @@ function kindTable({ columns, items }) {
 async function search(filter, empty) {
   let page = await get("search", filter);
   while (!page.items.length && page.continue) page = await get("search", { ...filter, continue: page.continue });
-  if (!page.searchedKinds) return omission(page) ?? state("Access denied", "You may not list any kind here. Choose a namespace in which you have rights.");
+  if (!page.searchedKinds) return omission(page) ?? noKindAllowed();
   return [
     page.items.length ? (page.columns ? kindTable(page) : objectTable(page.items)) : empty,
     page.continue

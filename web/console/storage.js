@@ -1,4 +1,4 @@
-// The report of `keelsonctl usage`.
+// The report of `keelsonctl kube usage`.
 
 import { get } from "./api.js";
 import { badge, deferred, element, filters, link, state, table } from "./dom.js";

@@ -46,6 +46,9 @@ static const uint8_t sets_js[] = {
 static const uint8_t storage_js[] = {
 #embed "../../../web/console/storage.js"
 };
+static const uint8_t keys_js[] = {
+#embed "../../../web/console/keys.js"
+};
 
 static const struct {
   const char *name;
@@ -66,6 +69,7 @@ static const struct {
     {"namespaces.js", namespaces_js, sizeof namespaces_js},
     {"sets.js", sets_js, sizeof sets_js},
     {"storage.js", storage_js, sizeof storage_js},
+    {"keys.js", keys_js, sizeof keys_js},
 };
 
 const uint8_t *keelson_console_file(const char *name, size_t *length) {

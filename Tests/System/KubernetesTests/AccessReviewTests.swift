@@ -32,7 +32,7 @@ struct AccessReviewTests {
     "on a member of its own",
     arguments: [
       "reports", "escalation", "paths", "history", "sign_in", "hardening", "formats", "admission",
-      "custom_resources",
+      "custom_resources", "console_data",
     ])
   func script(_ name: String) async throws { try await runPythonTests("review/" + name) }
 
@@ -68,10 +68,18 @@ struct AccessReviewTests {
     try await runPythonTests("review/hardening", environment: ["COMPARE": "1"])
   }
 
+  private static let needsChromium = ConditionTrait.enabled(
+    if: FileManager.default.isExecutableFile(atPath: "/usr/bin/chromedriver"),
+    "there is no chromedriver: run `make test-release` on Debian")
+
+  @Test("the console in Chromium", .release, needsChromium)
+  func console() async throws { try await runPythonTests("review/console", ["Console", "Keys"]) }
+
   @Test(
-    "the console in Chromium", .release,
-    .enabled(
-      if: FileManager.default.isExecutableFile(atPath: "/usr/bin/chromedriver"),
-      "there is no chromedriver: run `make test-release` on Debian"))
-  func console() async throws { try await runPythonTests("review/console") }
+    "the console in Chromium, with public charts installed", .release, needsChromium,
+    .enabled(if: TestSettings.dataFolder("charts") != nil, "\(TestSettings.dataReason)"))
+  func consoleWithCharts() async throws {
+    let folder = try #require(TestSettings.dataFolder("charts"))
+    try await runPythonTests("review/console", ["Charts"], environment: ["CHARTS": folder])
+  }
 }

@@ -10,8 +10,8 @@ internal import KeelsonRequests
 internal import KeelsonSourceClients
 internal import KeelsonURLs
 
-/// The data of the console's views. It is no proxy: the page can reach only these few reads, and
-/// none of them returns the values of a Secret.
+/// The data of the console's views of objects. It is no proxy: the page can reach only these few
+/// reads, and none of them returns the values of a Secret.
 struct ConsoleAPI: Sendable {
   typealias Response = (status: Int, body: Value)
 
@@ -67,7 +67,7 @@ struct ConsoleAPI: Sendable {
     case "/api/health": return try await forward(to: .health)
     case "/api/usage": return try await forward(to: .usage)
     case "/api/sets":
-      let names: [String] = ["applySet", "namespace", "version", "view"]
+      let names: [String] = ["applySet", "diff", "namespace", "version", "view"]
       return try await client.send(
         "GET", String(AtomicRequest.path),
         query: names.map { ($0, text($0)) }.filter { !$0.1.isEmpty })

@@ -23,13 +23,14 @@ final class ConsoleHandler: HTTPHandler {
     "trusted-types 'none'",
   ].joined(separator: "; ")
 
-  private let api: ConsoleAPI
+  private let sources: ConsoleSources
   /// Digests are compared, so that the timing reveals nothing about the token.
   private let credential: Bytes
   private let running = Atomic(0)
 
-  init(_ api: ConsoleAPI, token: String) {
-    (self.api, credential) = (api, sha256(Bytes("Bearer \(token)".utf8)))
+  init(_ sources: ConsoleSources, token: String) {
+    self.sources = sources
+    credential = sha256(Bytes("Bearer \(token)".utf8))
   }
 
   func handle(_ request: HTTPRequest, responder: HTTPResponder) {
@@ -51,7 +52,7 @@ final class ConsoleHandler: HTTPHandler {
     }
     guard sha256(Bytes((request.headers.first(named: "authorization") ?? "").utf8)) == credential
     else {
-      return refuse(401, "open the URL that keelsonctl ui has printed")
+      return refuse(401, "open the URL that the ui command has printed")
     }
     // The server has one event loop, so no other request can start between these lines.
     guard running.load(ordering: .relaxed) < Self.requestsMax else {
@@ -60,7 +61,7 @@ final class ConsoleHandler: HTTPHandler {
     running.add(1, ordering: .relaxed)
 
     Task {
-      let response = await api.response(
+      let response = await sources.response(
         to: String(request.path), QueryParameters(request.query ?? ""))
       running.subtract(1, ordering: .relaxed)
       responder.execute { Self.send(response, to: responder) }

@@ -9,9 +9,10 @@ from harness import PORTS, PROGRAMS, Case, Process, until
 from http_client import request
 
 
-def start_console(case: Case, kubeconfig: Path) -> tuple[Process, str]:
-    """Starts `keelsonctl ui`, and returns it with its URL."""
-    process = case.start(PROGRAMS / "keelsonctl", "ui", "--port=0", f"--kubeconfig={kubeconfig}")
+def start_console(case: Case, kubeconfig: Path | None, *flags: str) -> tuple[Process, str]:
+    """Starts `keelsonctl kube ui`, and returns it with its URL."""
+    source = [f"--kubeconfig={kubeconfig}"] if kubeconfig else []
+    process = case.start(PROGRAMS / "keelsonctl", "kube", "ui", "--port=0", *source, *flags)
     process.wait_until(lambda: "Ctrl-C" in process.log.read_text())
     return process, re.findall(r"http://\S+", process.log.read_text())[0]
 

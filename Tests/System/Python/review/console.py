@@ -10,7 +10,7 @@ from pathlib import Path
 from urllib.parse import quote, unquote
 
 from browser import Browser, start_console
-from harness import PEERS, PORTS, PROGRAMS, Case, must_run, named, until
+from harness import PEERS, PORTS, PROGRAMS, Case, Pair, must_run, named, until
 from support import Cluster, archive_and_compact, binding, core, manifest, next_second, rbac, rfc3339, rule, write_kubeconfig
 
 EXAMPLES = Path(__file__).parents[4] / "examples/manifests"
@@ -19,7 +19,27 @@ VALUE = "correct-horse-battery"
 ENTER = "\ue007"
 
 
-class Console(Case):
+class BrowserCase(Case):
+    def setUp(self):
+        super().setUp()
+        self.page = Browser(self)
+
+    def check(self, name, *texts):
+        """Waits for a view, and checks what must hold for all of them."""
+        page = self.page
+        text = page.wait_for(*texts)
+        self.assertNotIn(VALUE, text)
+        self.assertNotIn(base64.b64encode(VALUE.encode()).decode(), text)
+        self.assertEqual(page.run("return document.querySelectorAll('main img').length"), 0)
+        for width, theme in [(390, "dark"), (1200, "light")]:
+            page.show(width, theme)
+            self.assertLessEqual(page.run("return document.documentElement.scrollWidth"), width, name)
+            if folder := os.environ.get("SCREENSHOTS"):
+                page.save(Path(folder) / f"{name}-{width}.png")
+        return text
+
+
+class Console(BrowserCase):
     def setUp(self):
         super().setUp()
         (self.folder / "backups").mkdir()
@@ -38,21 +58,6 @@ class Console(Case):
         cluster.must("PATCH", core("secrets/payments", "shop"), {"metadata": {"ownerReferences": [owner]}})
         cluster.create(core("configmaps", "shop"), named("banner", data={"text": "Winter sale"}))
         cluster.must("DELETE", core("configmaps/banner", "shop"))
-        self.page = Browser(self)
-
-    def check(self, name, *texts):
-        """Waits for a view, and checks what must hold for all of them."""
-        page = self.page
-        text = page.wait_for(*texts)
-        self.assertNotIn(VALUE, text)
-        self.assertNotIn(base64.b64encode(VALUE.encode()).decode(), text)
-        self.assertEqual(page.run("return document.querySelectorAll('main img').length"), 0)
-        for width, theme in [(390, "dark"), (1200, "light")]:
-            page.show(width, theme)
-            self.assertLessEqual(page.run("return document.documentElement.scrollWidth"), width, name)
-            if folder := os.environ.get("SCREENSHOTS"):
-                page.save(Path(folder) / f"{name}-{width}.png")
-        return text
 
     def changes(self):
         page = self.page
@@ -104,13 +109,16 @@ class Console(Case):
         cluster.must("PATCH", core("configmaps/taxes"), {"data": {"rate": "zero"}})
 
         page.go("#/sets")
-        self.check("sets", "billing\tdefault\t3\tnot waited for", "shop\tdefault\t1")
+        self.check("sets", "billing\tdefault\t1 changed\tready\t3\tnot waited for", "shop\tdefault\t1 changed")
         self.assertEqual(page.run("return document.getElementById('cluster').textContent"), "keelson")
         page.click("td a", "billing")
+        page.click("summary", "changedConfigMap default/taxes")
+        self.check("drift", "-  rate: seven", "+  rate: zero")
         page.click("summary", "Version 2 ready")
         page.click("details details summary", "taxes")
         page.click("details details summary", "bank")
         self.check("set", "back to version 1", "+  rate: nine", "+  password: '***", "taxes\tConfigMap\tdefault\tchanged\tready")
+        self.assertIn("+  rate: nine", cluster.ctl(*shlex.split(self.offered("rollback"))[1:], "--dry-run"))
 
         page.go("#/changes?namespace=default")
         text = self.check("rollback", "billing version 3 (back to version 1)", "The history begins here")
@@ -125,7 +133,7 @@ class Console(Case):
         """The kubeconfig names no namespace, and the user may not list any."""
         self.cluster.create(rbac("rolebindings", "shop"), binding("eve", "edit", "eve"))
         self.page.open(start_console(self, self.cluster.config_of("eve"))[1])
-        self.assertNotIn("Access denied", self.check("editor", "storefront\tDeployment"))
+        self.assertNotIn("Access denied", self.check("editor", "Deployment\n"))
         self.assertEqual(self.pick("shop"), ["", "shop"])
 
     def objects(self):
@@ -176,13 +184,13 @@ class Console(Case):
         page.open(url.split("#")[0])
         page.wait_for("The token is missing")
         page.open(url)
-        page.wait_for("storefront\tConfigMap")
+        self.assertNotIn("Secret\n", page.wait_for("ConfigMap\n", "kinds were not counted").split("Core")[1])
         self.assertEqual(page.run("return location.hash"), "#/objects?namespace=shop")
         page.type("1")
         self.check("denied", "Access denied", "history.keelson.dev")
         self.cluster.grant("ann", rule("read", "history", "keelson.dev"), namespace="shop")
         for route, expected in [
-            ("objects?namespace=shop", "kinds were not searched"),
+            ("objects?namespace=shop&text=store", "kinds were not searched"),
             ("changes?namespace=shop", "shop/banner"),
             ("changes", "Access denied"),
             ("objects", "Access denied"),
@@ -190,6 +198,7 @@ class Console(Case):
             ("objects?resource=secrets&namespace=shop", "Access denied"),
             ("access/findings", "Access denied"),
             ("health", "Access denied"),
+            ("keys", "Keys need the etcd API"),
         ]:
             page.go(f"#/{route}")
             self.assertNotRegex(page.wait_for(expected), "payments|Apply set |deployer|database", route)
@@ -205,7 +214,7 @@ class Console(Case):
         self.cluster.start().create(core("configmaps", "shop"), named("back"))
         self.assertNotIn("Disconnected", page.wait_for("shop/back"))
         console.stop()
-        page.wait_for("keelsonctl ui does not respond")
+        page.wait_for("the ui command does not respond")
 
     def opened_snapshot(self):
         snapshot = self.folder / "state.db"
@@ -217,12 +226,12 @@ class Console(Case):
 
         self.page.open(re.findall(r"http://\S+", opened.log.read_text())[0])
         self.check("opened-changes", "Namespace")
-        self.page.go("#/objects?namespace=shop")
+        self.page.go("#/objects?namespace=shop&text=storefront")
         self.check("opened", "storefront\tDeployment", "storefront\tConfigMap")
         self.page.go("#/objects?resource=configmaps&namespace=shop&name=storefront")
         self.check("opened-object", "currency: ")
         self.page.go("#/sets")
-        self.check("opened-sets", "shop\tdefault\t1")
+        self.check("opened-sets", "shop\tdefault\t1 changed")
 
     def test_authors_and_backups(self):
         page, cluster = self.page, self.cluster
@@ -320,14 +329,20 @@ class Console(Case):
         empty.write_text("{}")
         unused = f"https://127.0.0.1:{next(PORTS)}"
         elsewhere = write_kubeconfig(self.folder, unused, cluster.data / "kube/ca.crt", "none")
+        overrides = [f"--server={cluster.url}", f"--token={cluster.token}", "--as=bob", "--as-group=system:masters"]
+        # A password in the URL takes the place of a token, so this user has a certificate.
+        ca = Pair(self.folder / "client-ca")
+        carl = Pair(self.folder / "carl", ca, "clientAuth", "/O=system:masters/CN=carl")
+        cluster.restart(f"--client-ca-file={ca.certificate}")
         server = f"--server=https://ann:{VALUE}@127.0.0.1:{cluster.port}"
-        overrides = [server, f"--token={cluster.token}", "--as=bob", "--as-group=system:masters"]
+        with_password = [server, f"--client-certificate={carl.certificate}", f"--client-key={carl.key}"]
 
         for words, variable, author in [
             ([programs / "keelsonctl", "ui", f"--kubeconfig={os.path.relpath(config)}"], elsewhere, "kubernetes-admin"),
             ([plugin, "ui"], config, "kubernetes-admin"),
             ([programs / "keelsonctl", "ui"], f"{empty}:{config}", "kubernetes-admin"),
             ([plugin, "ui", *overrides], elsewhere, "bob"),
+            ([plugin, "ui", *with_password], elsewhere, "carl"),
         ]:
             config.write_text(json.dumps(admin))
             console = self.start(*words, "--port=0", environment={"KUBECONFIG": str(variable)})
@@ -368,6 +383,87 @@ class Console(Case):
         self.restricted()
         self.opened_snapshot()
         self.assertEqual(self.page.errors(), [])
+
+
+class Keys(BrowserCase):
+    def test_tree_and_history(self):
+        page, cluster = self.page, Cluster(self)
+        key = f"/app/{MARKUP}"
+        for words in [key, "first"], [key, "mode: fast\nretries: 3"], ["/app/locks/a", "1"], ["/app/old", "bye"], ["/bank/pin", VALUE]:
+            cluster.ctl("put", *words)
+        cluster.ctl("del", key)
+        cluster.ctl("del", "/app/old")
+        for value in f"mode: safe\nnote: {MARKUP}", f"mode: fast\nnote: {MARKUP}":
+            cluster.ctl("put", key, value)
+
+        page.open(start_console(self, None, f"--endpoints={cluster.endpoint}")[1])
+        page.click("td a", "/")
+        self.assertNotIn("Changes", self.check("keys-root", "app/", "bank/", "are left out"))
+        page.click("td a", "app/")
+        self.check("keys", f"{MARKUP}\t2", "locks/")
+        page.click("td a", MARKUP)
+        page.click("summary", "modified")
+        page.click("button", "before this creation")
+        self.check("key", f"note: {MARKUP}", "-mode: safe", "+mode: fast", "deleted")
+        page.go("#/keys?prefix=/app/old")
+        page.click("a", "Show the key of this name")
+        self.check("key-deleted", "Value before the deletion", "bye")
+
+        for line in "user add app:secret", "role add app", "role grant-permission app read /app/ --prefix", "user grant-role app app":
+            cluster.ctl(*line.split())
+        cluster.enable_etcd_authentication()
+        page.open(start_console(self, cluster.kubeconfig, f"--endpoints={cluster.endpoint}", "--user=app:secret")[1])
+        page.wait_for("kubernetes-admin")
+        page.type("7")
+        self.check("keys-denied", "Access denied", "Enter one that your roles allow")
+        page.type("//app/" + ENTER)
+        page.wait_for("locks/")
+        page.go("#/keys?key=/bank/pin")
+        self.check("key-denied", "Access denied")
+        self.assertEqual(page.errors(), [])
+
+
+@unittest.skipUnless("CHARTS" in os.environ, "CHARTS names no folder of rendered charts")
+class Charts(BrowserCase):
+    def test_every_page(self):
+        page, cluster = self.page, Cluster(self)
+        for name in "cert-manager", "ingress-nginx", "podinfo":
+            cluster.create("/api/v1/namespaces", named(name))
+            file = f"{os.environ['CHARTS']}/{name}.yaml"
+            flags = f"--applyset={name}", f"--namespace={name}", "--allow-other-namespaces", f"--kubeconfig={cluster.kubeconfig}"
+            cluster.ctl("kube", "apply", "-f", file, *flags)
+        controller = "/apis/apps/v1/namespaces/ingress-nginx/deployments/ingress-nginx-controller"
+        cluster.must("PATCH", f"{controller}?fieldManager=kubectl-edit", {"spec": {"replicas": 3, "paused": True}})
+        cluster.must("DELETE", core("configmaps/ingress-nginx-controller", "ingress-nginx"))
+        cluster.create("/apis/cert-manager.io/v1/clusterissuers", named("self-signed", spec={"selfSigned": {}}))
+
+        page.open(start_console(self, cluster.kubeconfig)[1])
+        self.check("charts-changes", "Apply set podinfo", "Apply set cert-manager")
+        page.type("2")
+        text = self.check("charts-kinds", "Deployment\n6", "CustomResourceDefinition\n6", "cert-manager.io\nClusterIssuer\n1")
+        self.assertLess(text.index("Deployment\n6"), text.index("ClusterRole\n", text.index("Workloads")))
+        page.click(".kinds a", "Deployment")
+        self.check("charts-deployments", "ingress-nginx-controller\tingress-nginx\t0/3")
+
+        page.type("6")
+        self.check("charts-sets", "cert-manager\tnone\t3 waiting", "ingress-nginx\t1 changed 1 missing", "podinfo\tnone\t2 waiting")
+        page.click("td a", "ingress-nginx")
+        page.click("summary", "changedDeployment")
+        page.click("summary", "missingConfigMap")
+        self.check("charts-drift", "-kind: ConfigMap")
+        lines = page.run("return [...document.querySelectorAll('details:has(.changed) :is(ins, del)')].map(line => line.textContent)")
+        self.assertEqual(sorted(lines), ["+  paused: true\n", "+  replicas: 3\n", "-  replicas: 1\n"])
+
+        for name, route, expected in [
+            ("crd", "objects?resource=customresourcedefinitions.apiextensions.k8s.io&name=issuers.cert-manager.io", "kind: Issuer"),
+            ("who-can", "access?verb=list&resource=secrets", "cert-manager-cainjector"),
+            ("findings", "access/findings", "Not seen"),
+            ("health", "health", "Continuous backups are off"),
+            ("storage", "storage", "customresourcedefinitions"),
+        ]:
+            page.go(f"#/{route}")
+            self.check(f"charts-{name}", expected)
+        self.assertEqual(page.errors(), [])
 
 
 unittest.main()
