@@ -1,4 +1,5 @@
 internal import Glibc
+internal import KeelsonCommandRuntime
 internal import KeelsonMember
 internal import KeelsonTelemetry
 internal import Logging
@@ -20,11 +21,23 @@ enum LogSetup {
     }
     if names.isEmpty { throw FlagError(description: "--log-outputs names no output") }
 
-    let outputs = try outputs(names, rotation, format)
-    let handler = LineLogHandler(format: format, level: level) { line in
-      for output in outputs { output.add(line) }
+    let isFormatGiven = values.isGiven("log-format")
+    var outputs: [LogFormat: [LogOutput]] = [:]
+    for name in names {
+      guard let file = try open(name, rotation) else { continue }
+      let terminal = isFormatGiven ? nil : terminal(at: name)
+      let ownFormat = terminal == nil ? format : .console
+      outputs[ownFormat, default: []].append(try output(to: file, ownFormat, terminal))
     }
-    return Logger(label: "keelson") { _ in handler }
+
+    let handlers: [any LogHandler] = outputs.map { format, outputs in
+      LineLogHandler(format: format, level: level) { line in
+        for output in outputs { output.add(line) }
+      }
+    }
+    return Logger(label: "keelson") { _ in
+      handlers.isEmpty ? SwiftLogNoOpLogHandler() as any LogHandler : MultiplexLogHandler(handlers)
+    }
   }
 
   /// Returns where the member and its peer transport write debug lines, or nil if the level omits them.
@@ -55,19 +68,21 @@ enum LogSetup {
     !["default", "stderr", "systemd/journal", "stdout"].contains(output)
   }
 
-  private static func outputs(
-    _ names: [String], _ rotation: LogRotation?, _ format: LogFormat
-  ) throws(FlagError) -> [LogOutput] {
-    var outputs: [LogOutput] = []
-    for name in names {
-      guard let file = try open(name, rotation) else { continue }
-      do throws(MemberError) {
-        outputs.append(try LogOutput(format: format) { file.write($0) })
-      } catch {
-        throw FlagError(description: "--log-outputs: \(error)")
-      }
+  /// Returns nil unless a person reads the output.
+  private static func terminal(at output: String) -> TerminalLog? {
+    if isFile(output) { return nil }
+    let palette: Palette = output == "stdout" ? .standardOutput : .standardError
+    return palette.isEnabled ? TerminalLog(palette: palette) : nil
+  }
+
+  private static func output(
+    to file: LogFile, _ format: LogFormat, _ terminal: TerminalLog?
+  ) throws(FlagError) -> LogOutput {
+    do throws(MemberError) {
+      return try LogOutput(format: format) { file.write(terminal?.line($0) ?? $0) }
+    } catch {
+      throw FlagError(description: "--log-outputs: \(error)")
     }
-    return outputs
   }
 
   /// Returns nil for a standard stream that is closed.

@@ -19,7 +19,7 @@ struct BackupPrune: AsyncParsableCommand {
       which retention never deletes, and for the timelines that restores have left behind. It \
       shows what it would delete, and asks first.
       """,
-    examples: ["keelsonctl backup prune --backup-target s3://backups/prod --backup-retention 14d"])
+    examples: ["keelsonctl backup prune --backup-target s3://b/prod --backup-retention 14d"])
 
   @OptionGroup var archive: ArchiveOptions
 
@@ -91,7 +91,7 @@ struct BackupPrune: AsyncParsableCommand {
           "warning: the changes up to the next full backup cannot be restored without \(backup)\n")
       }
     }
-    for id in plan.backupIDs { Output.write("- \(id)\n") }
+    for id in plan.backupIDs { Output.write(Palette.standardOutput.change("- \(id)") + "\n") }
     let summary =
       "\(counted(plan.backupIDs.count, "full backup")) and \(counted(plan.segments.count, "segment")), \(ByteCount.text(plan.byteCount))"
     if dryRun { return Output.write("would delete \(summary)\n") }

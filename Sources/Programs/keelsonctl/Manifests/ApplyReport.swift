@@ -89,12 +89,16 @@ final class ApplyReport {
 
   private func take(_ title: String, _ action: ImportAction, _ difference: ByteString) {
     objects += 1
-    if listsObjects { line("\(TerminalText.printable(title)) \(action.rawValue)\(suffix)\n") }
+    if listsObjects {
+      let verb = Palette.standardOutput.paint(action.rawValue, action.style)
+      line("\(TerminalText.printable(title)) \(verb)\(suffix)\n")
+    }
     if difference.isEmpty { return }
     hasDifferences = true
-    for part in difference.split(separator: "\n") {
-      line(String(TerminalText.printable(ByteString(part))) + "\n")
+    let printable = difference.split(separator: "\n").map {
+      TerminalText.printable(ByteString($0)) + "\n"
     }
+    line(String(Palette.standardOutput.diff(printable.joined())))
   }
 
   func finish() {
@@ -135,5 +139,16 @@ final class ApplyReport {
     guard isProgressShown else { return }
     isProgressShown = false
     Output.writeError("\r\u{1b}[K")
+  }
+}
+
+extension ImportAction {
+  fileprivate var style: Palette.Style? {
+    switch self {
+    case .created: .green
+    case .configured, .replaced: .yellow
+    case .pruned: .red
+    case .unchanged: nil
+    }
   }
 }

@@ -305,7 +305,8 @@ private struct VersionPrinter {
         let difference = LineDiff.unified(
           ByteString(before.text), ByteString(text), oldName: "revision \(before.revision)",
           newName: "revision \(version.revision)")
-        Output.write(difference.isEmpty ? "(no difference that is shown)\n" : difference)
+        let painted = Palette.standardOutput.diff(difference)
+        Output.write(difference.isEmpty ? "(no difference that is shown)\n" : painted)
       }
     }
   }

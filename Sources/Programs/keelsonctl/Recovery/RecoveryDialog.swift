@@ -64,7 +64,7 @@ struct RecoveryDialog {
     Output.write("From \(TerminalText.printable(plan.source)):\n")
     for object in plan.objects where isShown(object) {
       Output.write(line(object))
-      Output.write(object.difference)
+      Output.write(Palette.standardOutput.diff(object.difference))
     }
 
     let deleted = plan.objects.filter { !isUndo || $0.action == .create }
@@ -90,7 +90,7 @@ struct RecoveryDialog {
 
   private func show(omissions: [ByteString], notes: [ByteString]) {
     for omission in omissions {
-      Output.write("! \(TerminalText.printable(omission))\n")
+      Output.write(Palette.standardOutput.change("! " + TerminalText.printable(omission)) + "\n")
     }
     for note in notes {
       Output.write("note: \(TerminalText.printable(note))\n")
@@ -110,7 +110,7 @@ struct RecoveryDialog {
         "= \(title): it has changed, and stays as it is; --overwrite replaces it"
       case .conflict: "! \(title): \(object.reason)"
       }
-    return TerminalText.printable(text) + "\n"
+    return "\(Palette.standardOutput.change(TerminalText.printable(ByteString(text))))\n"
   }
 
   private func finish(_ report: RecoveryReport) throws(Failure) {
