@@ -3,7 +3,6 @@ internal import KeelsonEnvironment
 internal import KeelsonEtcdAPI
 internal import KeelsonJobObjects
 internal import KeelsonJobs
-internal import KeelsonLinuxEnvironment
 internal import KeelsonMVCC
 internal import KeelsonMember
 internal import KeelsonPrimitives
@@ -13,6 +12,7 @@ internal import KeelsonTelemetry
 struct BackgroundJobs: Sendable {
   private let snapshots: BackupJob
   let archive: ArchiveJob?
+  let mirrorLag: MirrorLag
   private let objects: JobObjectController?
 
   init(
@@ -24,9 +24,10 @@ struct BackgroundJobs: Sendable {
     objects =
       flags.hasJobObjects
       ? JobObjectController(archive, defaults: flags.defaults, of: member, log: log) : nil
+    mirrorLag = MirrorLag(member: member, services: services)
     snapshots.record.register(in: metrics)
     ArchiveJob.register(archive, in: metrics)
-    Self.registerMirrorLag(of: member, services, in: metrics)
+    mirrorLag.register(in: metrics)
 
     guard let archive else { return }
     member.upgrades.setBackupStep { archive.backUpBeforeUpgrade(attempt: $0) }
@@ -38,21 +39,8 @@ struct BackgroundJobs: Sendable {
     }
   }
 
-  /// The copy reports the lag, because a mirror that is down cannot.
-  private static func registerMirrorLag(
-    of member: Member, _ services: EtcdServices, in metrics: MetricRegistry
-  ) {
-    let started = LinuxClock().wallTime()
-    metrics.computed(
-      "keelson_mirror_lag_seconds",
-      help:
-        "Upper bound for the age of the oldest change that a mirror's copy lacks; 0 in other stores."
-    ) {
-      guard let seen = try? member.store.mirrorState()?.seen else { return 0 }
-      let since = max(seen == .origin ? started : seen.time, services.mirrorReached)
-      return max(0, Double(LinuxClock().wallTime().nanoseconds - since.nanoseconds) / 1e9)
-    }
-  }
+  /// The Unix time of the newest snapshot file, or 0.
+  var lastSnapshotSeconds: Int64 { snapshots.record.current.lastTime }
 
   func start(_ kubernetes: KubernetesServer) throws {
     try snapshots.start()

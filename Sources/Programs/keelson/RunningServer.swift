@@ -1,4 +1,5 @@
 internal import Glibc
+internal import KeelsonDocuments
 internal import KeelsonEtcdAPI
 internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
@@ -107,6 +108,10 @@ struct RunningServer: Sendable {
     }
     AuditLog.register(auditLog, in: metrics)
     api.audit = auditLog
+    api.backupTarget = settings.backups.target
+    api.clusterReport = {
+      String(decoding: await ClusterReport(member: member).value().json, as: UTF8.self)
+    }
     if settings.tls?.authorityFile != nil { api.revocations = RevokedCredentials(member.store) }
     let keyAuthorizer =
       settings.kubernetesAccess.authorization == .rbacWithRegistryKeys
@@ -130,6 +135,9 @@ struct RunningServer: Sendable {
       log: configuration.log)
     let certificates = CertificateExpiryMonitor(settings)
     certificates.register(in: metrics)
+    let report = MemberReport(
+      member: member, health: health, jobs: backups, certificates: certificates)
+    member.writeReports { report.value.json }
     let running = RunningServer(
       member: member, server: server, services: services, peers: peers, backups: backups,
       mirror: mirror, kubernetes: kubernetes, auditLog: auditLog, logger: logger, health: health,

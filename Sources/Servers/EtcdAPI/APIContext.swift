@@ -31,6 +31,10 @@ public struct APIConfiguration: Sendable {
   /// Nil if the listeners take no client certificates.
   public var revocations: (any CertificateRevocations)?
   package var health = MemberHealth()
+  /// Returns what all members say about themselves, as JSON.
+  package var clusterReport: @Sendable () async -> String = { "{}" }
+  /// The URL of the member's backup target, or an empty string.
+  package var backupTarget = ""
 
   public init() {}
 

@@ -37,6 +37,7 @@ public struct EtcdServices: Sendable {
     MaintenanceService(context: context).register(in: &router)
     HistoryService(context: context).register(in: &router)
     UpgradeService(context: context).register(in: &router)
+    StatusService(context: context).register(in: &router)
     UsageService(context: context).register(in: &router)
     MirrorService(context: context).register(in: &router)
     // Lock and Election call the methods above, so they must be registered after them.

@@ -324,6 +324,7 @@ public final class Member: Sendable {
       shared.serves.store(false, ordering: .releasing)
       shared.messenger.withLock { $0 = nil }
       shared.readers.withLock { $0 = nil }
+      shared.reporter.withLock { $0 = nil }
       readers.close()
       shared.engineWork.stop()
       engineThread.join()

@@ -71,6 +71,8 @@ final class SharedMemberState: Sendable {
   /// Whether the cluster has an outdated name, client URLs or feature level for this member.
   let needsPublication = Atomic<Bool>(false)
   let upgrades = Mutex(UpgradeCoordinator.Reference())
+  /// Writes what the member says about its own health.
+  let reporter = Mutex<(@Sendable () -> Bytes)?>(nil)
   let transfers = Mutex<[MembershipChanges.Transfer]>([])
   /// When a peer with another history last connected, or refused this member.
   let lastSplit = Mutex<MonotonicTime?>(nil)

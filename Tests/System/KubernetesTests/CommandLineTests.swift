@@ -10,6 +10,9 @@ struct CommandLineTests {
   @Test("each reading command prints the same from each source", .release)
   func sources() async throws { try await runPythonTests("commands/sources") }
 
+  @Test("status shows a cluster's problems, and only terminals get colour")
+  func status() async throws { try await runPythonTests("commands/status") }
+
   @Test("the make targets and scripts of the manual start")
   func entryPoints() async throws { try await runPythonTests("commands/entry_points") }
 

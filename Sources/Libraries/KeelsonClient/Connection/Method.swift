@@ -48,6 +48,8 @@ enum Method {
   static let featureLevel = "/keelson.v1.Upgrade/Level"
   static let upgradeStatus = "/keelson.v1.Upgrade/Status"
   static let finalizeUpgrade = "/keelson.v1.Upgrade/Finalize"
+  static let clusterReport = "/keelson.v1.Status/Report"
+  static let backupTarget = "/keelson.v1.Status/BackupTarget"
   static let usage = "/keelson.v1.Usage/Report"
   static let checkBudgets = "/keelson.v1.Usage/Check"
   static let timeOf = "/keelson.v1.History/TimeOf"

@@ -15,6 +15,8 @@ struct BackupFlags {
   private(set) var snapshots: BackupSettings?
   /// The settings for the archive, or nil without `--backup-target`.
   private(set) var archive: ArchiveSettings?
+  /// The URL of the archive, or an empty string. `TargetURL` accepts none that has credentials.
+  let target: String
   let defaults: ScheduleDefaults
   /// Whether the objects of `keelson.dev` are served and obeyed.
   let hasJobObjects: Bool
@@ -27,7 +29,9 @@ struct BackupFlags {
   init(_ values: FlagValues, _ member: MemberConfiguration, _ encryption: StorageEncryption)
     throws(FlagError)
   {
-    let (folder, target) = (values.text("backup-dir"), values.text("backup-target"))
+    let folder = values.text("backup-dir")
+    let target = values.text("backup-target")
+    self.target = target
     for flag in ["backup-interval", "backup-retention"]
     where values.isGiven(flag) && folder.isEmpty && target.isEmpty {
       throw FlagError(

@@ -26,15 +26,12 @@ final class HealthReport: Sendable {
   }
 
   var value: Value {
-    let problems = health.problems(of: member).map {
-      Value.object([
-        "advice": .string(ByteString($0.advice)), "level": .string("\($0.level)"),
-        "name": .string(ByteString($0.kind.rawValue)), "title": .string(ByteString($0.title)),
-      ])
-    }
+    let problems = health.problems(of: member).map(\.value)
     return Value.object(["problems": .array(problems)]).with("archive", job.map(archive))
       .with("upgrade", upgradeStatus())
   }
+
+  func cluster() async -> Value { await ClusterReport(member: member).value() }
 
   private func upgradeStatus() -> Value? {
     let isRunning = upgrade.withLock { exchange(&$0.isRunning, with: true) }

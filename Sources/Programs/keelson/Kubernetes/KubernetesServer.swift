@@ -71,7 +71,10 @@ final class KubernetesServer: Sendable {
     options.isShuttingDown = { health.isReported(.shuttingDown) }
     options.admission.assumesDefaultAccount = controllers.createsDefaultAccounts
     options.exposition = { ByteString(registry.exposition()) }
-    if let report { options.health = { report.value } }
+    if let report {
+      options.health = { report.value }
+      options.clusterReport = { await report.cluster() }
+    }
     options.archive = { try report?.job?.readableArchive() }
     self.options = options
     self.auditLog = auditLog

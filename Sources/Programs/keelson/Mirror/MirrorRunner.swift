@@ -79,7 +79,9 @@ final class MirrorRunner: Sendable {
     } while (try? await Task.sleep(for: .milliseconds(500))) != nil
   }
 
-  private static func behind(_ level: MemberNotice.Level) -> Problem {
-    Problem(.mirrorBehind, level, "the mirror has not caught up with its source")
+  static func behind(_ level: MemberNotice.Level) -> Problem {
+    Problem(
+      .mirrorBehind, level, "the mirror has not caught up with its source",
+      advice: "Check that the mirror and its source run. The mirror’s log has the details.")
   }
 }

@@ -131,13 +131,13 @@ struct CertificateExpiryMonitor: Sendable {
       "keelson_certificate_end_timestamp_seconds",
       help: "The earliest expiry date of the certificates in a file, Unix time."
     ) {
-      let now = Int64(time(nil))
-      return entries.compactMap { entry in
-        first(in: entry, at: now).map {
-          ([("certificate", ByteString(entry.role))], Double($0.end))
-        }
-      }
+      ends(at: Int64(time(nil))).map { ([("certificate", ByteString($0.role))], Double($0.end)) }
     }
+  }
+
+  /// Reads the files, and returns the Unix time by which each must be renewed.
+  func ends(at now: Int64) -> [(role: String, end: Int64)] {
+    entries.compactMap { entry in first(in: entry, at: now).map { (entry.role, $0.end) } }
   }
 
   /// Logs the expiry dates, reports those that are near, and reissues self-signed certificates when
@@ -146,13 +146,11 @@ struct CertificateExpiryMonitor: Sendable {
     if entries.isEmpty { return }
     for certificate in automatic { Task { try await certificate.follow(logger) } }
     let now = Int64(time(nil))
-    var ends: Logger.Metadata = [:]
-    for entry in entries {
-      if let first = first(in: entry, at: now) {
-        ends[entry.role] = "\(CertificateDetails.formatted(first.end))"
-      }
+    var dates: Logger.Metadata = [:]
+    for (role, end) in ends(at: now) {
+      dates[role] = "\(CertificateDetails.formatted(end))"
     }
-    if !ends.isEmpty { logger.info("certificates are valid until", metadata: ends) }
+    if !dates.isEmpty { logger.info("certificates are valid until", metadata: dates) }
     for note in expiredCAs(at: now) {
       logger.info("a CA has expired, and others are valid", metadata: note.metadata)
     }

@@ -3,6 +3,7 @@ internal import KeelsonArchive
 internal import KeelsonClient
 internal import KeelsonEnvironment
 internal import KeelsonLinuxEnvironment
+internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
 internal import KeelsonS3
@@ -26,6 +27,39 @@ struct ArchiveOptions: ParsableArguments {
   @Flag(help: "Also read objects from before encryption was turned on.")
   var allowUnencrypted = false
 
+  private static let missingTarget =
+    "--backup-target is needed, or the variable KEELSON_BACKUP_TARGET"
+
+  /// Returns the options with the target of the running member, if no flag or variable names one.
+  ///
+  /// The member tells only the URL. Credentials and keys still come from the user.
+  func completed(by global: GlobalOptions) async throws -> ArchiveOptions {
+    if target != nil || Session.environment["KEELSON_BACKUP_TARGET"]?.isEmpty == false {
+      return self
+    }
+    let session = try Session(global.connection)
+    let server = session.settings.endpoints.joined(separator: ",")
+
+    let url: String?
+    do throws(KeelsonError) {
+      url = try await session.client.backupTarget()
+    } catch {
+      let reason =
+        error.code == .unimplemented
+        ? "it is etcd, or an earlier release of Keelson" : error.message
+      throw Failure.badArguments(
+        "\(Self.missingTarget); cannot ask \(server) for its own: \(reason)")
+    }
+    guard let url else {
+      throw Failure.badArguments("\(Self.missingTarget); the member at \(server) has none")
+    }
+
+    Output.writeError("Using the backup target of \(server): \(TerminalText.printable(url))\n")
+    var completed = self
+    completed.target = url
+    return completed
+  }
+
   /// Opens the target. The server's environment variables stand in for missing flags.
   func open() throws -> Archive {
     // The member's key and credentials belong to its own target.
@@ -33,7 +67,7 @@ struct ArchiveOptions: ParsableArguments {
     let environment = (isOther ? Subprocess.environment : Session.environment)
       .filter { !$0.value.isEmpty }
     guard let text = target ?? environment["KEELSON_BACKUP_TARGET"] else {
-      throw Failure.badArguments("--backup-target is needed, or the variable KEELSON_BACKUP_TARGET")
+      throw Failure.badArguments(Self.missingTarget)
     }
     let url: TargetURL
     do throws(BackupFailure) { url = try TargetURL(text) } catch {

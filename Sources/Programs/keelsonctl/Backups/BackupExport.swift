@@ -10,12 +10,12 @@ struct BackupExport: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "export",
     abstract: "Writes a state from a backup target to a snapshot file, which etcdutl reads.",
-    usage: "keelsonctl backup export --backup-target <url> [options] <filename>",
+    usage: "keelsonctl backup export [--backup-target <url>] [options] <filename>",
     discussion: """
       The file has no history, and is neither compressed nor encrypted.
       """,
     examples: [
-      "keelsonctl backup export --backup-target s3://backups/prod --backup-key-file key backup.db"
+      "keelsonctl backup export --backup-target s3://b/prod --at 10m backup.db"
     ])
 
   @OptionGroup var source: RestorePointOptions
@@ -29,6 +29,8 @@ struct BackupExport: AsyncParsableCommand {
     guard words.count == 1, let path = words.first, !path.isEmpty, !path.hasSuffix("/") else {
       throw Failure.badArguments("backup export requires exactly one file name")
     }
+    var source = source
+    source.archive = try await source.archive.completed(by: global)
     let (archive, plan) = try source.plan()
     let slash = path.lastIndex(of: "/")
     let name = slash.map { String(path[$0...].dropFirst()) } ?? path

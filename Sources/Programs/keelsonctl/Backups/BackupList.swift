@@ -9,12 +9,14 @@ struct BackupList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list",
     abstract: "Shows the full backups in a target, and the times that can be restored.",
-    usage: "keelsonctl backup list --backup-target <url> [options]",
+    usage: "keelsonctl backup list [--backup-target <url>] [options]",
     discussion: """
-      The command needs no key. A range ends with its last change: an idle store uploads nothing. \
+      Without a target, it asks a running member for its own. It needs no key. A range ends with its last change: an idle store uploads nothing. \
       Ranges leave out what is missing, and what the leader could not read. 'backup verify' reads everything.
       """,
-    examples: ["keelsonctl backup list --backup-target s3://backups/prod -o json"])
+    examples: [
+      "keelsonctl backup list", "keelsonctl backup list --backup-target s3://backups/prod -o json",
+    ])
 
   @OptionGroup var archive: ArchiveOptions
   @OptionGroup(title: "Global options") var global: GlobalOptions
@@ -22,7 +24,7 @@ struct BackupList: AsyncParsableCommand {
   func run() async throws {
     let format = try Settings(global, environment: Session.environment).format
     try format.require(tables: true, messages: false, fields: false)
-    let opened = try archive.open()
+    let opened = try await archive.completed(by: global).open()
     let catalogs =
       try archive.timelineID().map { try opened.catalogs(only: $0) } ?? opened.catalogs()
     opened.warnOfClock()

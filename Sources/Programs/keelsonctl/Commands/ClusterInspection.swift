@@ -149,9 +149,10 @@ struct ClusterInspection {
     if let silent = reports.first(where: { $0.metrics["kube_ca_revision"] == nil }) {
       return (.failed, "\(silent.name) runs a release that does not report it")
     }
-    let lacking = reports.filter { $0.metrics["kube_ca_revision"] == -1 }
-    if lacking.count == reports.count { return (.skipped, "no member has --listen-kube-urls") }
-    if let first = lacking.first { return (.failed, "\(first.name) lacks --listen-kube-urls") }
+    let flag = UniformFlag(
+      "--listen-kube-urls", on: reports.map { ($0.name, $0.metrics["kube_ca_revision"] != -1) })
+    if flag.isUnused { return (.skipped, "no member has --listen-kube-urls") }
+    if let complaint = flag.complaint { return (.failed, complaint) }
     return (.ok, "open on all voters")
   }
 
@@ -187,12 +188,13 @@ struct ClusterInspection {
   }
 
   private func checkBackups(_ reports: [Report]) -> Verdict {
-    let lacking = reports.filter { $0.metrics["archive_enabled"] != 1 }
+    let flag = UniformFlag(
+      "--backup-target", on: reports.map { ($0.name, $0.metrics["archive_enabled"] == 1) })
     let isExpected = Session.environment["KEELSON_BACKUP_TARGET"]?.isEmpty == false
-    if lacking.count == reports.count, !isExpected {
+    if flag.isUnused, !isExpected {
       return (.skipped, "no member has --backup-target")
     }
-    if let first = lacking.first { return (.failed, "\(first.name) lacks --backup-target") }
+    if let complaint = flag.complaint { return (.failed, complaint) }
     if let found = Self.problems(in: reports, where: Self.backupProblems.contains) {
       return (.failed, found)
     }

@@ -3,9 +3,9 @@ internal import KeelsonAccessReview
 internal import KeelsonManifests
 internal import KeelsonPrimitives
 
-/// The result of `diff` or `validate` that has exit code 1. Their failures have exit code 2.
+/// The result of `diff`, `validate` or `status` that has exit code 1. Their failures have exit code 2.
 struct CheckFailed: Error {
-  static let commands = ["diff", "validate"]
+  static let commands = ["diff", "validate", "status"]
 
   /// A wrong command line must not exit with 1 where CI takes that for findings.
   static func status(_ usual: Int32, ofUnparsed arguments: [String]) -> Int32 {

@@ -8,6 +8,7 @@ enum FrontPage {
   }
 
   static let tasks = [
+    Task(command: "status", purpose: "See whether the cluster is healthy"),
     Task(
       command: "kube apply -f DIR --applyset NAME --prune",
       purpose: "Apply a folder, all or nothing"),

@@ -9,7 +9,7 @@ struct Plugin: ParsableCommand {
     abstract: "Applies, recovers and reviews Kubernetes objects.",
     discussion: """
       It finds the server and the user as kubectl does, and never uses the etcd API. At a server \
-      that is not Keelson, validate, export, get and the access review work.
+      that is not Keelson, validate, export, get, user and the access review work.
       """,
     examples: [
       "kubectl keelson apply -f shop/ --applyset shop --prune",
@@ -76,7 +76,7 @@ struct Plugin: ParsableCommand {
       throw refusal(of: ["kube", name], words)
     }
     // As in kubectl, every command accepts a namespace.
-    if command == UI.self || command == KubeSuggestRole.self,
+    if command == UI.self || command == StatusCommand.self || command == KubeSuggestRole.self,
       let flag = words.firstIndex(where: { $0.hasPrefix("--namespace=") })
     {
       flags.selection.namespace = String(words.remove(at: flag).trimmingPrefix("--namespace="))

@@ -12,6 +12,7 @@ extension APIContext {
   private static let learnerMethods: Set<String> = [
     "/etcdserverpb.KV/Range", "/etcdserverpb.KV/RangeStream", "/etcdserverpb.Maintenance/Status",
     "/etcdserverpb.Maintenance/Snapshot", "/keelson.v1.History/Timeline",
+    StatusService.reportPath, StatusService.backupTargetPath,
     "/grpc.health.v1.Health/Check",
     "/grpc.health.v1.Health/Watch",
   ]

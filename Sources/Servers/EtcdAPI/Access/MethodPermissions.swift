@@ -67,6 +67,8 @@ enum MethodPermissions {
     UpgradeService.finalizePath: .demand(.root),
     UsageService.path: .demand(.root),
     UsageService.checkPath: .content,
+    StatusService.reportPath: .demand(.login),
+    StatusService.backupTargetPath: .demand(.root),
     // Lock and Election call the KV, Watch and Lease methods, which authorize the keys.
     "/v3lockpb.Lock/Lock": .demand(.login),
     "/v3lockpb.Lock/Unlock": .demand(.login),

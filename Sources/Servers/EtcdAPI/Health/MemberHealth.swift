@@ -61,6 +61,7 @@ package final class MemberHealth: Sendable {
         member.isHung
         ? "This member hangs. Check its disk."
         : "Writes and most reads wait until a majority of the members is connected."
+          + " Start the missing members. If they are lost, see docs/clusters.md."
       found.append(Problem(.noLeader, .error, "there is no leader", advice: advice))
     }
     if member.isSplit {
@@ -82,7 +83,8 @@ package final class MemberHealth: Sendable {
       found.append(Problem(.storeFull, .error, "the store is full", advice: advice))
     }
     if member.peers.contains(where: { !$0.isConnected }) {
-      let advice = member.hasLeader ? "The other members go on serving." : ""
+      let remedy = "Start it, or check its log and the network."
+      let advice = member.hasLeader ? remedy + " The other members go on serving." : remedy
       found.append(
         Problem(.peerUnreachable, .warning, "a member cannot be reached", advice: advice))
     }

@@ -29,13 +29,16 @@ struct MetricThresholds {
     }
 
     if value("keelson_archive_restorable_age_seconds") > 60 {
-      found.append(Problem(.archiveLags, .error, "changes are not backed up"))
+      let advice = "Check that the leader can write to the backup target. Its log has the error."
+      found.append(Problem(.archiveLags, .error, "changes are not backed up", advice: advice))
     }
     if value("keelson_archive_last_drill_failed") > 0 {
-      found.append(Problem(.drillFailed, .error, "the last restore drill failed"))
+      let advice = "keelsonctl backup verify names damaged backups. The leader’s log has the error."
+      found.append(Problem(.drillFailed, .error, "the last restore drill failed", advice: advice))
     }
     if value("keelson_archive_backup_overdue_seconds") > 3_600 {
-      found.append(Problem(.backupOverdue, .warning, "a full backup is overdue"))
+      let advice = "Check that the backup target has room. The leader’s log has the error."
+      found.append(Problem(.backupOverdue, .warning, "a full backup is overdue", advice: advice))
     }
 
     let successes = value("keelson_backup_successes_total")
@@ -44,10 +47,11 @@ struct MetricThresholds {
     let interval = value("keelson_backup_interval_seconds")
     let newest = value("keelson_backup_last_success_timestamp_seconds")
     let age = now - (newest > 0 ? newest : value("process_start_time_seconds"))
+    let advice = "Check that --backup-dir is writable and has room. The member’s log has the error."
     if interval > 0, age > 2 * interval + 600 {
-      found.append(Problem(.snapshotOverdue, .error, "backups are overdue"))
+      found.append(Problem(.snapshotOverdue, .error, "backups are overdue", advice: advice))
     } else if failures > snapshots.failuresUntilThen {
-      found.append(Problem(.snapshotFailed, .warning, "the last backup failed"))
+      found.append(Problem(.snapshotFailed, .warning, "the last backup failed", advice: advice))
     }
     return found
   }

@@ -22,6 +22,8 @@ public struct KubernetesOptions: Sendable {
   public var exposition: @Sendable () -> ByteString = { "" }
   /// Returns the response of `InspectionEndpoint.health`. It must not block.
   package var health: @Sendable () -> Value = { .emptyObject }
+  /// Returns the response of that endpoint with `view=cluster`: what all members say about themselves.
+  package var clusterReport: @Sendable () async -> Value = { .emptyObject }
   /// Opens the backup target with its keys, if the member has one.
   package var archive: @Sendable () throws -> Archive? = { nil }
   /// Empty if the authorization mode alone decides.

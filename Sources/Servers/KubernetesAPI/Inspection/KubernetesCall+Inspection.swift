@@ -18,9 +18,7 @@ extension KubernetesCall {
       throw APIError(405, "MethodNotAllowed", "only GET is supported")
     }
     // Health matters most when there is no leader, so it takes no read barrier.
-    if endpoint == .health {
-      return onReaderThread { self.respond(200, self.context.options.health().json) }
-    }
+    if endpoint == .health { return serveHealth() }
 
     if endpoint == .history, query.flag("backups") == true {
       return try enqueue(on: MemberObjectStore(context)) { () throws(APIError) in
@@ -48,6 +46,16 @@ extension KubernetesCall {
     if restartsAfterWebhook() { return }
     audit?.finishAtOnce()
     respond(200, try response.get().json)
+  }
+
+  private func serveHealth() {
+    guard query["view"] == "cluster" else {
+      return onReaderThread { self.respond(200, self.context.options.health().json) }
+    }
+    Task {
+      let report = await self.context.options.clusterReport()
+      self.respond(200, report.json)
+    }
   }
 
   private func serveUsage() throws(APIError) {

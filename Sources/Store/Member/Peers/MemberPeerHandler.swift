@@ -157,6 +157,9 @@ final class MemberPeerHandler: PeerHandler {
         return reply(.failure(PeerRefusal(.unavailable, "the member is starting")))
       }
       return reply(.success(upgrades.report(finalizes: payload == [1]).encoded))
+    case .report:
+      let refusal = PeerRefusal(.unavailable, "the member is busy, starting or stopping")
+      return shared.report { reply($0.map { .success($0) } ?? .failure(refusal)) }
     default: break
     }
     guard shared.isLeading else {

@@ -119,6 +119,8 @@ public struct PeerMethod: RawRepresentable, Hashable, Sendable {
   public static let proposeInTerm = PeerMethod(rawValue: 9)
   /// Gets a member's `ReleaseReport`. The payload 1 also asks the leader to finalize an upgrade.
   public static let release = PeerMethod(rawValue: 10)
+  /// Gets what a member says about its own health.
+  static let report = PeerMethod(rawValue: 11)
 }
 
 /// A peer's rejection of a connection or a request.

@@ -47,10 +47,7 @@ extension UpgradeCoordinator {
       case .success(let bytes):
         row.report = ReleaseReport(encoded: bytes)
         row.isReachable = true
-      case .failure(.refused(let refusal)):
-        // An earlier release takes every method that it does not know for one of the leader's.
-        row.isReachable = refusal.code == .unknownMethod || refusal.code == .notLeader
-      case .failure: break
+      case .failure(let error): row.isReachable = error.isFromEarlierRelease
       }
       completion(row)
     }

@@ -348,6 +348,12 @@ enum AuthorizationRows {
     AuthorizationRow("/keelson.v1.Usage/Report", "", isKnownToEtcd: false) { _, _ in
       Google_Protobuf_Struct()
     },
+    AuthorizationRow("/keelson.v1.Status/Report", "", isKnownToEtcd: false) { _, _ in
+      Google_Protobuf_Empty()
+    },
+    AuthorizationRow("/keelson.v1.Status/BackupTarget", "", isKnownToEtcd: false) { _, _ in
+      Google_Protobuf_Empty()
+    },
     AuthorizationRow("/grpc.health.v1.Health/Check", "") { _, _ in
       Grpc_Health_V1_HealthCheckRequest()
     },

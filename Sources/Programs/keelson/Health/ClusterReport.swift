@@ -1,0 +1,45 @@
+internal import KeelsonCommandRuntime
+internal import KeelsonDocuments
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+
+/// Collects the reports of all members for `status`, so that a client needs to reach only one of them.
+struct ClusterReport: Sendable {
+  let member: Member
+
+  func value() async -> Value {
+    async let upgrade = upgrade()
+    let members = await concurrently(member.members) { await entry(of: $0) }
+
+    let leader = member.hasLeader ? member.status.leader : MemberID.none
+    return Value.object([
+      "cluster": .string("\(member.cluster)"), "members": .array(members),
+      "respondent": .string("\(member.id)"),
+      "time": .string(Timestamp.text(LinuxClock().wallTime().seconds)),
+    ])
+    .with("leader", leader == .none ? nil : .string("\(leader)"))
+    .with("upgrade", await upgrade)
+  }
+
+  private func entry(of other: ClusterMember) async -> Value {
+    let entry = Value.object([
+      "id": .string("\(other.id)"), "learner": .bool(other.isLearner),
+      "name": .string(ByteString(other.name)),
+    ])
+    switch await member.report(of: other.id) {
+    case .report(let json): return entry.with("report", try? Value(json: json))
+    case .earlierRelease: return entry.with("earlierRelease", true)
+    case .noResponse: return entry
+    }
+  }
+
+  private func upgrade() async -> Value? {
+    let json = await withCheckedContinuation { continuation in
+      member.upgrades.survey(finalizes: false) { continuation.resume(returning: $0.json()) }
+    }
+    return try? Value(json: Bytes(json.utf8))
+  }
+}
