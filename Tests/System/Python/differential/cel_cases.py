@@ -120,7 +120,8 @@ TEMPLATES = {
         $string.split($string); $string.split($string, $int); $string.findAll($pattern); $string.findAll($pattern, $int);
         [$?string].unwrapOpt()""",
     "map": """
-        {$key: $string}; {$key: $string, $string: $string}; {?$key: $?string}; $map.transformMap(x, y, $string[x:string,y:string]);
+        {$key: $string}; {$key: $string, $string: $string}; {?$key: $?string.or(optional.none())};
+        $map.transformMap(x, y, $string[x:string,y:string]);
         $strings.transformMapEntry(x, y, {y: $string[x:int]})""",
     "part": "$parts[$index]",
     "parts": "[$part]; ($parts + $parts); $parts.filter(x, $bool[x:part])",
@@ -176,7 +177,7 @@ class Grammar:
         if kind.lstrip("?") not in TYPES:
             return self.random.choice(LITERALS[kind])
 
-        # An optional element of the type dyn, as in `[?dyn(1)]`, makes kube-apiserver panic.
+        # An optional entry of the type dyn, as in `{?'a': dyn(1)}`, makes kube-apiserver panic. The templates call `or` for that reason.
         roll = self.random.uniform(0.03 if kind.startswith("?") else 0, 1)
         if roll < 0.01:
             return self.simple(self.random.choice(TYPES))
