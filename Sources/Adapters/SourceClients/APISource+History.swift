@@ -124,7 +124,7 @@ extension HistoryGaps {
     if selection.omitsControllers {
       guard let count = page["controllerChanges"]?.integerValue else {
         throw SourceFailure(
-          "--people: the member is an earlier release; read its etcd API, or its --target")
+          "--people: the member is an earlier release; read its etcd API, or its --backup-target")
       }
       controllerChanges += Int(count)
     }

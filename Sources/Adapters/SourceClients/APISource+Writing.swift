@@ -14,7 +14,7 @@ extension APISource {
   ) async throws -> ApplyResult {
     guard traits.moment == nil else {
       throw SourceFailure(
-        "a member plans only against its current state: give --snapshot or --target")
+        "a member plans only against its current state: give --snapshot or --backup-target")
     }
     let body = files.isEmpty ? [] : AtomicRequest.body(of: try LoadedFile.all(files))
     return ApplyResult(try await sendApply("POST", query, body))

@@ -40,7 +40,7 @@ enum Program {
       return parsed == nil ? CheckFailed.status(status, ofUnparsed: arguments) : status
     }
     do {
-      arguments = ReleasedSpellings.current(try ArgumentNormalizer.normalized(arguments))
+      arguments = try ArgumentNormalizer.normalized(arguments)
       if let page = FrontPage.text(for: arguments) {
         Output.write(page)
         return 0
@@ -48,7 +48,7 @@ enum Program {
       if let hint = KubectlHint.text(for: arguments) {
         return report([hint], ExitStatus.error.rawValue)
       }
-      arguments = CommandTree.parsable(arguments)
+      arguments = CommandTree.parsable(ReleasedSpellings.current(arguments))
       if let unknownSubcommand = CommandTree.unknownSubcommand(in: arguments) {
         return report(ParseFailure.lines(for: unknownSubcommand), ExitStatus.error.rawValue)
       }

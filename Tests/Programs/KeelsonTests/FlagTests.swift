@@ -44,7 +44,9 @@ struct FlagTests {
     arguments: [
       (["--max-txn-ops", "many"], "integer is expected"),
       (["--max-txn-ops", "-1"], "non-negative"),
-      (["--quota-backend-bytes", "8e9"], "integer is expected"),
+      (["--quota-backend-bytes", "8 gigs"], "a size such as"),
+      (["--quota-backend-bytes", "2000m"], "a size such as"),
+      (["--quota-backend-bytes", "1.5"], "a size such as"),
       (["--log-outputs="], "names no output"),
       (["--config-file", "/nowhere/etcd.yaml"], "No such file"),
       (["--initial-cluster", "http://h:1"], "is no NAME=URL"),
@@ -437,6 +439,19 @@ struct FlagTests {
     #expect(Set(names).count == names.count)
     #expect(FlagDefinition.all.allSatisfy { !$0.help.isEmpty })
     #expect(names.allSatisfy { HelpText.allFlags.contains("  --\($0) ") })
+  }
+
+  @Test("every flag for a size or a duration takes the same units")
+  func units() throws {
+    for flag in FlagDefinition.all {
+      let isSize = flag.name.hasSuffix("-bytes") || flag.name == "memory-budget"
+      #expect(isSize == (flag.kind == .size), "\(flag.name)")
+      let values = isSize ? ["2Gi", "2G", "2GiB", "512"] : flag.kind == .duration ? ["1d12h"] : []
+      for value in values { try FlagValues.check(value, of: flag) }
+    }
+
+    let values = try FlagValues(["--quota-backend-bytes", "2Gi"], environment: [:])
+    #expect(try ServerSettings(values).member.quotaBytes == 2 << 30)
   }
 
   @Test("--help fits on a screen, and its command lines are valid")

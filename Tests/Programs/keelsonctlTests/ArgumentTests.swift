@@ -66,7 +66,8 @@ struct ArgumentTests {
     let (given, usual) = (given.split(separator: " "), usual.split(separator: " "))
     let normalized = try ArgumentNormalizer.normalized(given.map(String.init))
     #expect(try normalized == ArgumentNormalizer.normalized(usual.map(String.init)))
-    let command = try Keelsonctl.parseAsRoot(CommandTree.parsable(normalized))
+    let command = try Keelsonctl.parseAsRoot(
+      CommandTree.parsable(ReleasedSpellings.current(normalized)))
     #expect(type(of: command).configuration.subcommands.isEmpty)
   }
 
@@ -151,8 +152,8 @@ struct ArgumentTests {
     let switches = FlagTable.switches.union(FlagTable.globalSwitches)
       .union(FlagTable.invertedSwitches)
     let options = FlagTable.options.union(FlagTable.globalOptions)
-    // Only the root command has it.
-    var seen: Set<String> = ["version"]
+    // No command declares the flags of the root and the released spellings.
+    var seen = Set(["version", "help-all"] + ReleasedSpellings.renamings.map(\.old))
     for command in leaves(of: Keelsonctl.self) {
       // The examples, which precede the usage, have flags at the start of lines too.
       let help = command.helpMessage(includeHidden: true, columns: 500)

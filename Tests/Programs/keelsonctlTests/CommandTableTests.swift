@@ -67,7 +67,9 @@ struct CommandTableTests {
       if row.command.isEmpty { continue }
       let known = commands.reduce(into: Set<String>()) { $0.formUnion(help(of: $1)) }
       for flag in row.flags where Self.leftOutFlags["\(name) \(flag)"] == nil {
-        #expect(known.contains(flag), "\(name) \(flag) is not there")
+        let words = row.command.split(separator: " ").map(String.init)
+        let spelled = ReleasedSpellings.current(words + [flag]).last ?? flag
+        #expect(known.contains(spelled), "\(name) \(flag) is not there")
       }
     }
   }

@@ -117,7 +117,7 @@ struct CompletionTests {
 
   @Test(
     "bash completes commands, subcommands, flags and paths",
-    arguments: lines + [("keelsonctl apply -f /etc/passw", "/etc/passwd")])
+    arguments: lines + [("keelsonctl kube apply -f /etc/passw", "/etc/passwd")])
   func bash(line: String, expected: String) throws {
     try withScript(.bash) { path in
       let words = line.split(separator: " ").map(String.init)

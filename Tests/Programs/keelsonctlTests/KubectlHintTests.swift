@@ -12,14 +12,13 @@ struct KubectlHintTests {
   @Test(
     "name the command to use instead, wherever the flags are",
     arguments: [
-      ("kube edit pod x", "keelsonctl apply -f FILE"),
-      ("kube patch pod x -p {}", "keelsonctl apply -f FILE"),
-      ("--endpoints 127.0.0.1:1 kube label pod x a=b", "keelsonctl apply -f FILE"),
-      ("kube annotate pod x a=b", "keelsonctl apply -f FILE"),
-      ("kube --endpoints=a:1 scale deployment x --replicas 2", "keelsonctl apply -f FILE"),
-      ("kube create -f x.yaml", "keelsonctl apply -f FILE"),
-      ("kube apply -f x.yaml", "keelsonctl apply -f FILE"),
-      ("kube diff -f x.yaml", "keelsonctl diff"),
+      ("kube edit pod x", "keelsonctl kube apply -f FILE"),
+      ("kube patch pod x -p {}", "keelsonctl kube apply -f FILE"),
+      ("--endpoints 127.0.0.1:1 kube label pod x a=b", "keelsonctl kube apply -f FILE"),
+      ("kube annotate pod x a=b", "keelsonctl kube apply -f FILE"),
+      ("kube --endpoints=a:1 scale deployment x --replicas 2", "keelsonctl kube apply -f FILE"),
+      ("kube create -f x.yaml", "keelsonctl kube apply -f FILE"),
+      ("get pods -o yaml", "keelsonctl kube get pods"),
       ("kube wait pod x --for=delete", "keelsonctl kube get KIND NAME --watch"),
       ("--user a:b kube delete -k folder", "kubectl kustomize FOLDER | keelsonctl"),
       ("kube delete -k folder", "kubectl kustomize FOLDER | keelsonctl kube delete -f -"),
@@ -30,6 +29,9 @@ struct KubectlHintTests {
 
   @Test(
     "are not confused with other commands",
-    arguments: ["put kube edit", "kube get pods", "apply -f x.yaml", "get -- kube edit", "edit"])
+    arguments: [
+      "put kube edit", "kube get pods", "apply -f x.yaml", "get -- kube edit", "edit",
+      "get a -o json", "get a -w yaml",
+    ])
   func others(line: String) throws { #expect(try Self.hint(line) == nil) }
 }

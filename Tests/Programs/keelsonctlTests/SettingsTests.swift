@@ -11,7 +11,8 @@ struct SettingsTests {
     _ flags: [String], _ environment: [String: String] = [:]
   ) throws -> Settings {
     try Settings(
-      GlobalOptions.parse(ArgumentNormalizer.normalized(flags)), environment: environment)
+      GlobalOptions.parse(ReleasedSpellings.current(ArgumentNormalizer.normalized(flags))),
+      environment: environment)
   }
 
   @Test("a flag wins over KEELSONCTL_, and that over ETCDCTL_, and all over the default")

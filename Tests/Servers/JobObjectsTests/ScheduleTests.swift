@@ -50,7 +50,7 @@ struct ScheduleTests {
     let plain = try resolve("").schedule
     #expect(plain.next(0) == 6 * 3_600 && plain.retention.count == 5 && plain.drills)
     let own = try resolve(
-      #""retention": {"maxAge": "48h", "weekly": 4}, "drill": false, "suspend": true"#
+      #""retention": {"maxAge": "1d24h", "weekly": 4}, "drill": false, "suspend": true"#
     ).schedule
     #expect(
       own.retention.count == 0 && own.retention.seconds == 48 * 3_600 && own.retention.weekly == 4)

@@ -35,12 +35,15 @@ struct RunbookTests {
     let prelude = """
       trap 'status=$?; kill -9 $(cat */pid) || true; [ $status = 0 ] || tail -n 15 */log' EXIT
       chown() { :; }
-      on() { local root=$PWD/$1; shift; (export ROOT=$root; "$@"); }
+      on() (
+        export ROOT=$PWD/$1
+        export KEELSONCTL_MEMBER_SETTINGS=$ROOT/etc/keelson/keelson.env:$ROOT/etc/default/keelson
+        "${@:2}"
+      )
       each() { for machine in m1 m2 m3; do on $machine "$@"; done; }
       await() { for _ in $(seq 1200); do if grep -qs "$@"; then return; fi; sleep 0.1; done; false; }
       ready() { await 'ready to serve client requests' "$ROOT/log"; }
       kube() { kubectl --kubeconfig "$ROOT/var/lib/keelson/kube/admin.kubeconfig" "$@"; }
-      control() { set -a; . "$ROOT/etc/keelson/keelson.env"; set +a; keelsonctl "$@"; }
       has_shop() { ready; [ "$(kube get secret prices -n shop -o jsonpath='{.data.tea}')" = Mw== ]; }
       install() {
         mkdir -p "$ROOT/etc/default" "$ROOT/var/lib/keelson"
@@ -92,12 +95,14 @@ struct RunbookTests {
       on m2 deleted1
       each has_shop
 
-      revision=$(on m2 control endpoint status -w fields | sed -n 's/^"Revision" : //p')
-      is_archived() { on m2 control backup export --to-revision $revision state.db 2> /dev/null; }
+      revision=$(on m2 keelsonctl endpoint status -w fields | sed -n 's/^"Revision" : //p')
+      is_archived() { on m2 keelsonctl backup export --to-revision $revision state.db 2> /dev/null; }
       for _ in $(seq 600); do if is_archived; then break; fi; sleep 0.1; done
       each lost1
       rm -r m1/etc m1/var m2/var/lib/keelson/*
       on m1 install
+      mkdir m3/old-log
+      find m3/wal/ -mindepth 1 -maxdepth 1 ! -name lost+found -exec mv -t m3/old-log {} +
       each lost2
       each lost3
       each has_shop
@@ -134,7 +139,7 @@ struct RunbookTests {
         on $NAME has_shop
       done
       on m2 quorum4
-      [ "$(on m1 control backup list | grep -c '^Timeline')" -ge 2 ]
+      [ "$(on m1 keelsonctl backup list | grep -c '^Timeline')" -ge 2 ]
       """)
   }
 
@@ -143,15 +148,14 @@ struct RunbookTests {
     try await run(
       """
       healthy() {
-        for _ in $(seq 300); do if on m2 control endpoint health --cluster; then return; fi; sleep 0.2; done
+        for _ in $(seq 300); do if on m2 keelsonctl endpoint health --cluster; then return; fi; sleep 0.2; done
         false
       }
       has_votes() {
-        for _ in $(seq 600); do if ! on m2 control member list | grep 'true$'; then return; fi; sleep 0.1; done
+        for _ in $(seq 600); do if ! on m2 keelsonctl member list | grep 'true$'; then return; fi; sleep 0.1; done
         false
       }
-      with_settings() { set -a; . "$ROOT/etc/keelson/keelson.env"; set +a; "$@"; }
-      ID=$(on m1 control member list | grep ', m3, ' | cut -d, -f1)
+      ID=$(on m1 keelsonctl member list | grep ', m3, ' | cut -d, -f1)
 
       on m1 systemctl stop keelson
       rm -r m1/var/lib/keelson/*
@@ -160,7 +164,7 @@ struct RunbookTests {
       has_votes
 
       PEER_URL=https://127.0.0.1:$(echo $MOVED | cut -d, -f3)
-      on m1 with_settings move1
+      on m1 move1
       on m3 systemctl stop keelson
       rm -r m3/etc
       on m3 install
@@ -181,7 +185,7 @@ struct RunbookTests {
       has_votes
       healthy
 
-      on m1 with_settings remove1
+      on m1 remove1
       await 'permanently removed' m3/log
       healthy
       """)
@@ -195,7 +199,7 @@ struct RunbookTests {
       cat /dev/zero > m3/var/lib/keelson/other || true
       for _ in $(seq 400); do
         if grep -q '"level":"\\(fatal\\|critical\\)"' m3/log; then break; fi
-        head -c 1000000 /dev/urandom | on m3 control put large || break
+        head -c 1000000 /dev/urandom | on m3 keelsonctl put large || break
       done
       await '"level":"\\(fatal\\|critical\\)"' m3/log
       mount -o remount,size=900m m3/var/lib/keelson

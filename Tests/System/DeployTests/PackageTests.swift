@@ -98,7 +98,7 @@ struct PackageTests {
     for (file, text) in [
       ("man/man1/keelson.1", #"\-\-data\-dir"#), ("man/man1/keelsonctl.1", #"\-\-endpoints"#),
       ("doc/keelson/docs/certificates.md", "rotate-ca"),
-      ("man/man1/keelsonctl-kube.1", "keelsonctl kube get"),
+      ("man/man1/keelsonctl-kube-get.1", "keelsonctl kube get"),
       ("bash-completion/completions/keelsonctl", "snapshot"),
       ("zsh/site-functions/_keelsonctl", "snapshot"),
       ("fish/vendor_completions.d/keelsonctl.fish", "snapshot"),

@@ -19,6 +19,7 @@ struct SessionTests {
   }
 
   private static let kubernetes = "--listen-kube-urls"
+  private static let released = "Tests/System/ExampleTests/Released/sessions-0.3.0.txt"
 
   @Test(
     "the session produces the output that is shown",
@@ -26,6 +27,8 @@ struct SessionTests {
       ("README.md", "## A session", [kubernetes, "https://127.0.0.1:\(LoopbackPorts.next())"]),
       ("docs/review.md", nil, [kubernetes, "https://127.0.0.1:\(LoopbackPorts.next())"]),
       ("docs/backups.md", "## Snapshots", []),
+      (released, "## README", [kubernetes, "https://127.0.0.1:\(LoopbackPorts.next())"]),
+      (released, "## Snapshots", []),
       ("docs/compaction.md", "## When the store is full", ["--quota-backend-bytes", "200000"]),
       ("docs/recipes/barriers.md", "## A session", []),
       ("docs/recipes/discovery.md", "## A session", []),

@@ -242,8 +242,8 @@ extension FlagDefinition {
   private static let backups = [
     works(
       "backup-target", .text, "", .backups,
-      "Where the leader archives full backups and all changes: file:///PATH, or s3://BUCKET/PREFIX with the options"
-        + " ?endpoint=URL&region=NAME&addressing=path|virtual&ca-file=PATH. Give it to all members."
+      "Where the leader archives full backups and all changes: file:///PATH, or s3://BUCKET/PREFIX with options"
+        + " such as ?endpoint=URL&region=NAME. Give it to all members."
     ),
     works(
       "backup-key-file", .text, "", .backups,
@@ -312,7 +312,9 @@ extension FlagDefinition {
   private static let logging = [
     works(
       "log-level", .text, "info", .logging, "Log level: debug, info, warn, error, panic or fatal."),
-    works("log-format", .text, "json", .logging, "Log format: json or console."),
+    works(
+      "log-format", .text, "json", .logging,
+      "Log format: json or console. Unless it is given, a terminal gets short lines in colour."),
     works(
       "log-outputs", .list, "default", .logging,
       "Log destinations: stderr, stdout, default (stderr) or files, separated by commas."),

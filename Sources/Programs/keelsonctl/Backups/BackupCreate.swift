@@ -12,12 +12,12 @@ struct BackupCreate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "create",
     abstract: "Adds a full backup of a running store to a backup target.",
-    usage: "keelsonctl backup create --backup-target <url> [options]",
+    usage: "keelsonctl backup create [--backup-target <url>] [options]",
     discussion: """
       The command downloads a snapshot into TMPDIR, uploads it, and reads it back. The members \
       need no --backup-target for this. The backup never expires: delete it with 'backup prune --backup'.
       """,
-    examples: ["keelsonctl backup create --backup-target s3://backups/prod --backup-key-file key"])
+    examples: ["keelsonctl backup create --backup-target s3://b/prod --backup-key-file key"])
 
   @OptionGroup var archive: ArchiveOptions
   @OptionGroup(title: "Global options") var global: GlobalOptions
@@ -26,7 +26,8 @@ struct BackupCreate: AsyncParsableCommand {
     if archive.timeline != nil {
       throw Failure.badArguments("a new backup belongs to the store's own timeline")
     }
-    let (opened, session) = (try archive.open(), try Session.ofLines(global))
+    let opened = try await archive.completed(by: global).open()
+    let session = try Session.ofLines(global)
     guard let timeline = try await ArchiveOptions.timeline(of: session.client) else {
       throw Failure(
         .error,

@@ -30,7 +30,7 @@ struct GetArguments: ParsableArguments {
   @Flag(help: "Leave out the values.")
   var keysOnly = false
 
-  @Flag(help: "Only count the keys. Needs --write-out fields, json or protobuf.")
+  @Flag(help: "Only count the keys. Needs -o fields, json or protobuf.")
   var countOnly = false
 
   @Option(
@@ -106,7 +106,7 @@ struct Get: AsyncParsableCommand {
 
   @OptionGroup var arguments: GetArguments
 
-  @Flag(help: "Print only the values. Needs --write-out simple.")
+  @Flag(help: "Print only the values. Needs -o simple.")
   var printValueOnly = false
 
   @Flag(help: "Stream the response in chunks. Needs a server with version 3.7.")
