@@ -95,6 +95,7 @@ pruneManifests: false
 # Removes the fields that kubectl and similar tools have added to these objects.
 removeManifestDrift: false
 
+# Set target to turn backups on.
 backup:
   # The leader archives full backups and all changes here: s3://BUCKET/PREFIX, with options such as ?endpoint=URL&region=NAME&sse=AES256.
   target: ""
@@ -110,7 +111,8 @@ backup:
   interval: 6h
   # How many backups to keep, or for how long, such as 336h. "0" keeps all.
   retention: "28"
-  # Each member regularly saves a snapshot file, and checks it.
+  # Only without object storage: each member regularly saves a snapshot file. This lacks the changes since the last file, and is not
+  # encrypted. A target does not need this value.
   enabled: false
   # Volume claim for the snapshot files. Empty: the directory "backups" in the member's own volume. Then a lost volume also loses
   # the snapshots.

@@ -112,7 +112,7 @@ groups:
           severity: warning
         annotations:
           summary: In Keelson at {{ $labels.instance }}, {{ $labels.group }} takes a large part of the quota.
-          description: At the quota this group can no longer grow. See keelsonctl usage, and delete data or set a budget.
+          description: At the quota this group can no longer grow. See keelsonctl kube usage, and delete data or set a budget.
       - alert: KeelsonBudgetNearlyUsed
         expr: keelson_storage_budget_used_ratio{job=~".*keelson.*"} > 0.8
         labels:
@@ -128,7 +128,7 @@ groups:
           summary: In Keelson at {{ $labels.instance }}, {{ $labels.group }} takes {{ $value | humanizePercentage }} of the space for history.
           description: >-
             If this group has a budget, its writes will be throttled. Otherwise it shortens the history of all others, or fills the store.
-            See keelsonctl usage --by history.
+            See keelsonctl kube usage --by history.
       - alert: KeelsonHistoryIsNotCompacted
         expr: >-
           etcd_debugging_mvcc_current_revision{job=~".*keelson.*"}
