@@ -96,7 +96,8 @@ TEMPLATES = {
         $ints.max(); $ints.indexOf($int); $strings.lastIndexOf($string); $string.indexOf($string); $string.indexOf($string, $int);
         $string.lastIndexOf($string); $string.lastIndexOf($string, $int); $part.number; $part.number; $time.$component();
         $time.$component($zone); $span.$unit(); $quantity.asInteger(); $quantity.compareTo($quantity); sign($quantity); $ip.family();
-        $cidr.prefixLength(); $semver.minor(); $semver.compareTo($semver); size($map.filter(x, $bool[x:string])); size([?$?A, ?$?A])""",
+        $cidr.prefixLength(); $semver.minor(); $semver.compareTo($semver); size($map.filter(x, $bool[x:string]));
+        size([?$?A.or(optional.none()), ?$?A.or(optional.none())])""",
     "uint": "($uint $arithmetic $uint); ($uint % $uint); uint($int); uint($double); uint($string)",
     "double": """
         ($double $arithmetic $double); -($double); double($int); double($uint); double($string); double($dyn);
@@ -113,7 +114,8 @@ TEMPLATES = {
     "span": "duration($string); ($span + $span); ($span - $span); ($time - $time); [$span, $span].sum()",
     "ints": """
         [$int, $int]; ($ints + $ints); $ints.filter(x, $bool[x:int]); $strings.map(x, $int[x:string]); $parts.map(x, $int[x:part]);
-        $ints.map(x, $bool[x:int], $int[x:int]); $strings.transformList(x, y, $int[x:int,y:string]); [?$?int, $int];
+        $ints.map(x, $bool[x:int], $int[x:int]); $strings.transformList(x, y, $int[x:int,y:string]);
+        [?$?int.or(optional.none()), $int];
         optional.unwrap([$?int, $?int])""",
     "strings": """
         [$string, $string]; ($strings + $strings); $strings.filter(x, $bool[x:string]); $parts.map(x, $string[x:part]);
@@ -177,7 +179,7 @@ class Grammar:
         if kind.lstrip("?") not in TYPES:
             return self.random.choice(LITERALS[kind])
 
-        # An optional entry of the type dyn, as in `{?'a': dyn(1)}`, makes kube-apiserver panic. The templates call `or` for that reason.
+        # An optional element of the type dyn, as in `[?dyn(1)]`, makes kube-apiserver panic. The templates call `or` for that reason.
         roll = self.random.uniform(0.03 if kind.startswith("?") else 0, 1)
         if roll < 0.01:
             return self.simple(self.random.choice(TYPES))
