@@ -179,8 +179,8 @@ package actor APIClient {
     if let file = access.tokenFile {
       authorization = try KubernetesAccess.authorization(fromFile: file)
     }
-    // A password in the server's URL takes the place of the user's token, as in kubectl.
-    if let login = access.server.userInfo {
+    // A password in the server's URL is for a proxy in front of it, and must not hide a token.
+    if authorization == nil, let login = access.server.userInfo {
       let pair = login.contains(":") ? login : login + ":"
       authorization = "Basic " + Base64.encoded(Bytes(pair.utf8))
     }

@@ -28,7 +28,9 @@ enum ObjectCommands {
       name: "Stored value", subcommands: [KubeDecode.self, KubeEncode.self, KubeReencrypt.self]),
     CommandGroup(
       name: "Cluster",
-      subcommands: [StatusCommand.self, Usage.self, UI.self, KubeInitCluster.self, KubePreflight.self]),
+      subcommands: [
+        StatusCommand.self, Usage.self, UI.self, KubeInitCluster.self, KubePreflight.self,
+      ]),
   ]
 
   static let all = groups.flatMap(\.subcommands)

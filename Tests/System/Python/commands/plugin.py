@@ -20,6 +20,9 @@ class Conventions(Commands):
         self.assertIn("--as", self.plugin("get pods --as", "", code=1).stderr)
         for name in re.findall(r"(?m)^  ([a-z][a-z-]+)  ", self.plugin("--help").stdout):
             page = self.plugin(f"{name} --help").stdout
+            if f"USAGE: keelsonctl kube {name} " in page:
+                self.assertIn(f"\n  keelsonctl kube {name}", self.plugin(name, code=1).stderr)
+                continue
             self.assertIn(f"USAGE: kubectl keelson {name} ", page)
             self.assertNotRegex(page, "keelsonctl |--endpoints")
         for name in "apply", "rollback", "applyset delete":

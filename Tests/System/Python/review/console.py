@@ -10,7 +10,7 @@ from pathlib import Path
 from urllib.parse import quote, unquote
 
 from browser import Browser, start_console
-from harness import PEERS, PORTS, PROGRAMS, Case, Pair, must_run, named, until
+from harness import PEERS, PORTS, PROGRAMS, Case, must_run, named, until
 from support import Cluster, archive_and_compact, binding, core, manifest, next_second, rbac, rfc3339, rule, write_kubeconfig
 
 EXAMPLES = Path(__file__).parents[4] / "examples/manifests"
@@ -329,20 +329,14 @@ class Console(BrowserCase):
         empty.write_text("{}")
         unused = f"https://127.0.0.1:{next(PORTS)}"
         elsewhere = write_kubeconfig(self.folder, unused, cluster.data / "kube/ca.crt", "none")
-        overrides = [f"--server={cluster.url}", f"--token={cluster.token}", "--as=bob", "--as-group=system:masters"]
-        # A password in the URL takes the place of a token, so this user has a certificate.
-        ca = Pair(self.folder / "client-ca")
-        carl = Pair(self.folder / "carl", ca, "clientAuth", "/O=system:masters/CN=carl")
-        cluster.restart(f"--client-ca-file={ca.certificate}")
         server = f"--server=https://ann:{VALUE}@127.0.0.1:{cluster.port}"
-        with_password = [server, f"--client-certificate={carl.certificate}", f"--client-key={carl.key}"]
+        overrides = [server, f"--token={cluster.token}", "--as=bob", "--as-group=system:masters"]
 
         for words, variable, author in [
             ([programs / "keelsonctl", "ui", f"--kubeconfig={os.path.relpath(config)}"], elsewhere, "kubernetes-admin"),
             ([plugin, "ui"], config, "kubernetes-admin"),
             ([programs / "keelsonctl", "ui"], f"{empty}:{config}", "kubernetes-admin"),
             ([plugin, "ui", *overrides], elsewhere, "bob"),
-            ([plugin, "ui", *with_password], elsewhere, "carl"),
         ]:
             config.write_text(json.dumps(admin))
             console = self.start(*words, "--port=0", environment={"KUBECONFIG": str(variable)})

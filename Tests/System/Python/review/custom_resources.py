@@ -67,7 +67,8 @@ class CustomResources(Case):
 
     def test_a_crd_is_stored_as_v1(self):
         self.member.create(CRDS, crd(OPEN))
-        stored = self.member.ctl("get", "--print-value-only", "/registry/apiextensions.k8s.io/customresourcedefinitions/things.example.test")
+        key = "/registry/apiextensions.k8s.io/customresourcedefinitions/things.example.test"
+        stored = self.member.ctl("get", "--print-value-only", key)
         self.assertEqual(json.loads(stored)["apiVersion"], "apiextensions.k8s.io/v1")
 
     def test_an_object_that_lacks_a_newly_required_field_can_lose_its_finalizer(self):

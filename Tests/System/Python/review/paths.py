@@ -330,9 +330,8 @@ class Paths(Case):
         path = {"check": "escalation", "subject": "User ci", "reason": "It deploys everything."}
         wildcard = {"check": "wildcard", "subject": "ClusterRole ci", "reason": "It owns the ConfigMaps."}
         self.assertEqual([check(f"--fail-on={level}").returncode for level in ["high", "never", "severe"]], [1, 0, 128])
-        forgotten = cluster.attempt("kube", "check-access", files)
-        self.assertEqual((forgotten.returncode, check("--fail-of=high").returncode), (128, 128))
-        self.assertIn(f"use -f {files}", forgotten.stderr)
+        self.assertEqual(cluster.attempt("kube", "check-access", files).stdout, check().stdout)
+        self.assertEqual(check("--fail-of=high").returncode, 128)
         self.assertEqual([check(f"--fail-on={level}", accepted=[path]).returncode for level in ["low", "medium"]], [1, 0])
         passed = check(accepted=[path, wildcard])
         self.assertEqual((passed.returncode, passed.stdout), (0, "No findings.\n"))
