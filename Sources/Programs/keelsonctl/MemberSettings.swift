@@ -28,23 +28,52 @@ enum MemberSettings {
       || variables.contains { environment[$0]?.isEmpty == false }
   }
 
-  /// The variables of the files. The first use says where they come from.
-  static let variables: [String: String] = {
-    for file in files {
-      let note = file.variables == nil ? "Cannot read" : "Using"
-      Output.writeError("\(note) the member's settings in \(file.path)\n")
+  /// Lets a restore read the settings if they describe the member of its directory, whichever server is named.
+  static func allow(ifOf directory: String) {
+    let variables = filling(Subprocess.environment, from: stored)
+    if MemberEnvironment(of: directory, variables) != nil {
+      isAllowed.store(true, ordering: .relaxed)
     }
-    return completed(stored)
-  }()
+  }
+
+  /// The variables of the files, if the command may use them.
+  static var variables: [String: String] { isAllowed.load(ordering: .relaxed) ? announced : [:] }
 
   /// The member's backup target. Reading it does not count as a use of the settings.
   static var ownTarget: String? { stored["KEELSON_BACKUP_TARGET"] }
 
-  private static let files: [(path: String, variables: [String: String]?)] = {
-    guard isAllowed.load(ordering: .relaxed) else { return [] }
-    return paths.filter { unsafe access($0, F_OK) == 0 }
-      .map { ($0, EnvironmentFile.variables(at: $0)) }
+  /// The script that `cluster bootstrap` has put beside the settings.
+  static var startScript: String? {
+    let scripts = files.map { $0.path.replacing(/[^\/]*$/, with: "start", maxReplacements: 1) }
+    return scripts.first { unsafe access($0, X_OK) == 0 }
+  }
+
+  /// The variables that name files with secrets, which often only the member's account can read.
+  private static let secretFiles = [
+    "KEELSON_ENCRYPTION_PROVIDER_CONFIG", "KEELSON_BACKUP_KEY_FILE", "AWS_SHARED_CREDENTIALS_FILE",
+  ]
+
+  /// The first use says where the variables come from.
+  private static let announced: [String: String] = {
+    for file in files {
+      let note = file.variables == nil ? "Cannot read" : "Using"
+      Output.writeError("\(note) the member's settings in \(file.path)\n")
+    }
+
+    // Most commands need none of these files, and the others say that a key is missing.
+    var variables = completed(stored)
+    for name in secretFiles {
+      guard let path = variables[name], unsafe access(path, R_OK) != 0, errno == EACCES else {
+        continue
+      }
+      Output.writeError("Not using \(path), which you cannot read\n")
+      variables[name] = nil
+    }
+    return variables
   }()
+
+  private static let files: [(path: String, variables: [String: String]?)] =
+    paths.filter { unsafe access($0, F_OK) == 0 }.map { ($0, EnvironmentFile.variables(at: $0)) }
 
   private static var stored: [String: String] {
     files.reduce([:]) { $0.merging($1.variables ?? [:]) { $1 } }

@@ -19,6 +19,8 @@ struct KubectlHintTests {
       ("kube --endpoints=a:1 scale deployment x --replicas 2", "keelsonctl kube apply -f FILE"),
       ("kube create -f x.yaml", "keelsonctl kube apply -f FILE"),
       ("get pods -o yaml", "keelsonctl kube get pods"),
+      ("user ann -n shop --clusterrole edit", "keelsonctl kube user"),
+      ("open backup.db", "keelson open"),
       ("kube wait pod x --for=delete", "keelsonctl kube get KIND NAME --watch"),
       ("--user a:b kube delete -k folder", "kubectl kustomize FOLDER | keelsonctl"),
       ("kube delete -k folder", "kubectl kustomize FOLDER | keelsonctl kube delete -f -"),

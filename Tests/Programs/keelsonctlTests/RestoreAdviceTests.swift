@@ -19,7 +19,7 @@ struct RestoreAdviceTests {
 
   @Test("the member of the systemd unit is started with systemctl")
   mutating func service() {
-    advice.isService = true
+    advice.launcher = .systemd
     #expect(advice.text.hasSuffix("\n  systemctl enable --now --no-block keelson\n"))
   }
 
@@ -28,5 +28,6 @@ struct RestoreAdviceTests {
     advice.saved.voters = VoterList("a=http://a:1,b=http://b:1,c=http://c:1")
     #expect(advice.text.contains("they were a=http://a:1,b=http://b:1,c=http://c:1"))
     #expect(advice.text.contains("Next, restore in the same way on the other machines."))
+    #expect(!advice.text.contains("keelson --data-dir"))
   }
 }

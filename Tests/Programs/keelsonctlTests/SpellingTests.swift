@@ -100,6 +100,7 @@ struct SpellingTests {
       ),
       ("kube recover ns/a --target t", "kube recover ns/a --backup-target t"),
       ("kube decode --rev 3 k", "kube decode --revision 3 k"),
+      ("get k --revision 3", "get k --rev 3"),
       ("-w json get k", "get k -o json"),
       ("apply -f a -w json --hex", "kube apply -f a"),
       ("history deploy/a", "kube history deploy/a"),

@@ -29,6 +29,7 @@ struct ScheduleTests {
     "run at the times of a CronJob",
     arguments: [
       ("@daily", "", "2026-12-31T00:00:00Z", "2027-01-01T00:00:00Z"),
+      ("@every 2d", "", "2026-12-31T00:00:00Z", "2027-01-02T00:00:00Z"),
       ("*/20 9-17 * * mon-fri", "", "2026-01-09T17:40:00Z", "2026-01-12T09:00:00Z"),
       ("0 0 29 2 *", "", "2026-01-01T00:00:00Z", "2028-02-29T00:00:00Z"),
       // Either day field is enough.

@@ -13,6 +13,9 @@ struct CommandLineTests {
   @Test("status shows a cluster's problems, and only terminals get colour")
   func status() async throws { try await runPythonTests("commands/status") }
 
+  @Test("on a member's machine, keelsonctl reads the member's settings")
+  func memberSettings() async throws { try await runPythonTests("commands/member_settings") }
+
   @Test("the make targets and scripts of the manual start")
   func entryPoints() async throws { try await runPythonTests("commands/entry_points") }
 

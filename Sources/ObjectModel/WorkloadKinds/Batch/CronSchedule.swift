@@ -27,11 +27,14 @@ public struct CronSchedule: Sendable {
   private var interval: Int64?
   private var zone: TimeZone?
 
+  private static let missingInterval: ByteString = "@every needs a duration, such as 1h30m"
+
   /// Returns why a CronJob's schedule is invalid; nil if it is valid.
   static func errorMessage(_ text: ByteString) -> ByteString? {
     // Kubernetes accepts a duration that is not positive, and treats it as one second.
-    if text.hasPrefix("@every "), GoDuration.nanoseconds(ByteString(text.dropFirst(7))) != nil {
-      return nil
+    // It takes no days, which only Keelson's own schedules can have.
+    if text.hasPrefix("@every ") {
+      return GoDuration.nanoseconds(ByteString(text.dropFirst(7))) == nil ? missingInterval : nil
     }
     do throws(ParseError) { _ = try CronSchedule(text) } catch { return error.message }
     return nil
@@ -44,9 +47,9 @@ public struct CronSchedule: Sendable {
       if zone == nil { throw ParseError(message: "unknown time zone \(timeZone)") }
     }
     if text.hasPrefix("@every ") {
-      guard let nanoseconds = GoDuration.nanoseconds(ByteString(text.dropFirst(7))),
+      guard let nanoseconds = GoDuration.nanoseconds(withDays: ByteString(text.dropFirst(7))),
         nanoseconds > 0
-      else { throw ParseError(message: "@every needs a duration, such as 1h30m") }
+      else { throw ParseError(message: Self.missingInterval) }
       interval = max(1, nanoseconds / 1_000_000_000)
       return
     }

@@ -26,7 +26,7 @@ enum HelpText {
     Serve the Kubernetes API. The kubeconfig is then data/kube/admin.kubeconfig:
       keelson --data-dir data --listen-kube-urls https://127.0.0.1:6443
 
-    Back up every change, encrypted with a key from 'openssl rand -base64 32':
+    Back up every change to S3 or an existing directory, with a key from 'openssl rand -base64 32':
       keelson --data-dir data --backup-target file:///srv/backups --backup-key-file backup.key
 
     Take the place of etcd for a kube-apiserver, and keep an hour of history:

@@ -57,14 +57,23 @@ struct ArchiveOptions: ParsableArguments {
     Output.writeError("Using the backup target of \(server): \(TerminalText.printable(url))\n")
     var completed = self
     completed.target = url
+
+    // On another machine, the same URL can lead to an empty directory or to another S3 server.
+    guard try !completed.open().target.directories().isEmpty else {
+      throw Failure(
+        .error,
+        "from here, that target is empty. If 'keelsonctl status' shows backups, run this command"
+          + " on a member's machine; otherwise the member has not written any yet")
+    }
     return completed
   }
 
   /// Opens the target. The server's environment variables stand in for missing flags.
   func open() throws -> Archive {
     // The member's key and credentials belong to its own target.
-    let isOther = target != nil && target != MemberSettings.ownTarget
-    let environment = (isOther ? Subprocess.environment : Session.environment)
+    let named = target ?? Subprocess.environment["KEELSON_BACKUP_TARGET"] ?? ""
+    let isOwn = named.isEmpty || Self.place(named) == MemberSettings.ownTarget.flatMap(Self.place)
+    let environment = (isOwn ? Session.environment : Subprocess.environment)
       .filter { !$0.value.isEmpty }
     guard let text = target ?? environment["KEELSON_BACKUP_TARGET"] else {
       throw Failure.badArguments(Self.missingTarget)
@@ -78,6 +87,11 @@ struct ArchiveOptions: ParsableArguments {
     return Archive(
       AnnouncingTarget(try url.open(environment: environment) { TerminationSignals.hasArrived }),
       keys: keys)
+  }
+
+  /// Parses a target so that its spellings compare as equal.
+  private static func place(_ text: String) -> TargetURL? {
+    try? TargetURL(text.hasSuffix("/") ? String(text.dropLast()) : text)
   }
 
   func timelineID() throws(Failure) -> TimelineID? {

@@ -8,7 +8,7 @@ struct BackupRestore: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "restore",
     abstract: "Creates a data directory from a backup target, at any moment that it covers.",
-    usage: "keelsonctl backup restore --backup-target <url> --data-dir <dir> [options]",
+    usage: "keelsonctl backup restore [--backup-target <url>] --data-dir <dir> [options]",
     discussion: """
       The new directory belongs to a new cluster, which starts a new timeline. So it can use the \
       same target, and never changes the backups that it came from. To restore a cluster of \
@@ -29,9 +29,17 @@ struct BackupRestore: AsyncParsableCommand {
   @OptionGroup var member: RestoredMemberOptions
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
-  func run() async throws { try member.markingFailure(restore) }
+  func run() async throws {
+    var source = source
+    do {
+      source.archive = try await source.archive.completed(by: global)
+    } catch {
+      try member.markingFailure { throw error }
+    }
+    try member.markingFailure { try restore(from: source) }
+  }
 
-  private func restore() throws {
+  private func restore(from source: RestorePointOptions) throws {
     var options = try member.restoreOptions()
     let (archive, plan) = try source.plan()
     let voters = try archive.voters(of: plan.base.timeline)

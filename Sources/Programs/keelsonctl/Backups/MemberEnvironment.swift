@@ -37,10 +37,10 @@ struct MemberEnvironment {
     }
   }
 
-  /// Whether systemd runs on this machine, and the directory is that of the unit.
-  var isService: Bool {
-    let isOfUnit = self["DATA_DIR"] ?? ClusterPlan.serviceData == ClusterPlan.serviceData
-    return unsafe isOfUnit && access("/run/systemd/system", F_OK) == 0
+  var launcher: RestoreAdvice.Launcher {
+    let isOfUnit = (self["DATA_DIR"] ?? ClusterPlan.serviceData) == ClusterPlan.serviceData
+    if isOfUnit, unsafe access("/run/systemd/system", F_OK) == 0 { return .systemd }
+    return MemberSettings.startScript.map { .script($0) } ?? .unknown
   }
 
   var logDirectory: String? { self["WAL_DIR"] }

@@ -14,14 +14,23 @@ struct RestoreAdvice {
     earlier release on it, restore with that release.
     """
 
+  /// How the member of the restored directory is started.
+  enum Launcher {
+    case systemd
+    case script(String)
+    /// The member has settings, and something else loads them.
+    case unknown
+    /// No settings describe the directory.
+    case flags
+  }
+
   var directory: String
   var options: RestoreOptions
   var saved: RestoredMembership.Saved
   /// What the member's settings say, if they apply to this directory.
   var membership: RestoredMembership?
   var hasInitialCluster = false
-  /// Whether the systemd unit starts the member of this directory.
-  var isService = false
+  var launcher = Launcher.flags
   var level: FeatureLevel?
 
   var text: String { (summary + warnings + nextStep).map { $0 + "\n" }.joined() }
@@ -60,25 +69,30 @@ struct RestoreAdvice {
     ]
   }
 
+  private var isCluster: Bool { (voters ?? saved.voters)?.members.count ?? 1 > 1 }
+
   private var nextStep: [String] {
-    let flags = isService ? "" : ", and add its usual flags"
-    guard (voters ?? saved.voters)?.members.count ?? 1 > 1 else {
-      return ["Next, start the member\(flags):", "  \(startCommand)"]
-    }
+    guard isCluster else { return ["Next, start the member" + start] }
 
     // With --name, the IDs derive from the token, so the same voters can be another cluster.
     let facts = hasDecidedVoters ? "cluster ID, revision and voters" : "revision"
     return [
       "Next, restore in the same way on the other machines. All must print the same \(facts).",
-      "Then start each member\(flags):", "  \(startCommand)",
+      "Then start each member" + start,
     ]
   }
 
-  private var startCommand: ShellCommand {
-    if isService {
-      return ShellCommand(words: ["systemctl", "enable", "--now", "--no-block", "keelson"])
+  /// The first start fixes the members for good. So no command is offered that lacks their settings.
+  private var start: String {
+    switch launcher {
+    case .systemd: return ":\n  systemctl enable --now --no-block keelson"
+    case .script(let path): return ":\n  \(ShellCommand(words: [path]))"
+    case .unknown: return " as usual, with its settings."
+    case .flags where isCluster: return " with all its usual flags, and this --data-dir."
+    case .flags:
+      let log = options.logDirectory.map { ["--wal-dir", $0] } ?? []
+      let command = ShellCommand(words: ["keelson", "--data-dir", directory] + log)
+      return ", and add its usual flags:\n  \(command)"
     }
-    let log = options.logDirectory.map { ["--wal-dir", $0] } ?? []
-    return ShellCommand(words: ["keelson", "--data-dir", directory] + log)
   }
 }

@@ -46,6 +46,8 @@ struct RestoredMemberOptions: ParsableArguments {
 
   var directory: String { dataDir ?? name + ".etcd" }
 
+  mutating func validate() { MemberSettings.allow(ifOf: directory) }
+
   /// What the environment says about the members, unless flags describe this one, as in etcd's recipe.
   private var membership: RestoredMembership? {
     guard name == "default", [initialAdvertisePeerUrls] == MemberConfiguration.defaultPeerURLs
@@ -159,7 +161,7 @@ struct RestoredMemberOptions: ParsableArguments {
     let advice = RestoreAdvice(
       directory: directory, options: options, saved: saved, membership: membership,
       hasInitialCluster: initialCluster != nil,
-      isService: MemberEnvironment(of: directory)?.isService == true, level: level)
+      launcher: MemberEnvironment(of: directory)?.launcher ?? .flags, level: level)
     Output.writeError(advice.text)
   }
 }

@@ -77,13 +77,26 @@ struct StatusCommand: AsyncParsableCommand {
   }
 
   private func ask(_ session: Session) async throws -> ClusterStatus {
-    let json: String
+    var json: String
     do throws(KeelsonError) {
       json = try await session.client.clusterReport()
     } catch {
-      return try await explain(error, session.settings)
+      guard error.code == .unimplemented, let other = await Self.firstReport(session.settings)
+      else { return try await explain(error, session.settings) }
+      json = other
     }
     return ClusterStatus(try Value(json: Bytes(json.utf8)))
+  }
+
+  /// Asks the endpoints in turn. During an upgrade, only some of them have a status.
+  private static func firstReport(_ settings: Settings) async -> String? {
+    for endpoint in settings.endpoints {
+      let client = try? settings.client(of: [endpoint])
+      let report = try? await client?.clusterReport()
+      await client?.shutdown()
+      if let report { return report }
+    }
+    return nil
   }
 
   /// Returns what can be found out although the request has failed, or else throws its error.

@@ -47,7 +47,9 @@ struct KubeUser: AsyncParsableCommand {
 
   @Option(
     valueName: "url",
-    help: "Where the user reaches the Kubernetes API (default: at the server that you use).")
+    help:
+      "Where the user reaches the Kubernetes API (default: at the server that you use). The plugin connects there too."
+  )
   var server: String?
 
   @Option(valueName: "days", help: "How many days the certificate is valid (default: 365).")
@@ -80,8 +82,10 @@ struct KubeUser: AsyncParsableCommand {
 
     let session: UserSession?
     if keepsFile {
-      session = try await file.existingSession(of: request, in: enrollment)
-      Self.say("Kept \(file.path), which already works for \(name)")
+      session = try await file.existingSession(
+        of: request, in: enrollment, mayBeOutOfReach: server != nil)
+      let state = session == nil ? "cannot be tested from here" : "already works for \(name)"
+      Self.say("Kept \(file.path), which \(state)")
     } else {
       session = try await issue(request, into: file, by: enrollment, isBound: binding != nil)
     }
@@ -182,7 +186,9 @@ struct KubeUser: AsyncParsableCommand {
       Self.say("Warning: the signer has shortened the validity that --days asks for")
     }
     if server.isLoopback, self.server == nil {
-      Self.say("Note: that address works only on this machine; --server sets another one")
+      // In the plugin, --server is kubectl's flag, and also redirects the command itself.
+      let remedy = Plugin.flags == nil ? "--server" : "'kubectl config set-cluster' on the new file"
+      Self.say("Note: that address works only on this machine; \(remedy) sets another one")
     }
   }
 

@@ -52,6 +52,11 @@ enum KubectlHint {
         || (flag == "--output" && format == nil)
     }
     if words.first == "get", hasKubectlFlag { return forObjects(Array(words.dropFirst())) }
+    if words.first == "user", hasKubectlFlag {
+      return
+        "'user' manages the users of the etcd API; for the Kubernetes API, use 'keelsonctl kube user'"
+    }
+    if words.first == "open" { return "the server opens backups: run 'keelson open'" }
     let isKustomized = arguments.contains {
       $0 == "-k" || $0.hasPrefix("--kustomize") || $0.hasPrefix("-k=")
     }

@@ -17,6 +17,8 @@ enum ReleasedSpellings {
     ["validate", "diff", "apply", "rollback", "applyset"].flatMap { name in
       ["write-out", "hex", "no-hex"].map { Renaming(command: ["kube", name], old: $0, new: nil) }
     } + [
+      // In export, --output names a folder.
+      Renaming(command: ["kube", "export"], old: "write-out", new: "write-out"),
       Renaming(command: [], old: "write-out", new: "output"),
       Renaming(command: ["backup"], old: "target", new: "backup-target"),
       Renaming(command: ["backup"], old: "key-file", new: "backup-key-file"),
@@ -28,6 +30,12 @@ enum ReleasedSpellings {
       Renaming(command: ["kube"], old: "key-file", new: "backup-key-file"),
       Renaming(command: ["kube", "decode"], old: "rev", new: "revision"),
     ]
+
+  /// The commands that show etcdctl's `--rev` also accept the name that all others use.
+  private static let synonyms: [Renaming] =
+    ["get", "watch", "hashkv", "endpoint", "make-mirror", "migrate-from"].map {
+      Renaming(command: [$0], old: "revision", new: "rev")
+    }
 
   /// Returns a normalized command line in today's spelling.
   static func current(_ arguments: [String]) -> [String] {
@@ -46,7 +54,9 @@ enum ReleasedSpellings {
 
   /// Returns today's name of a flag, or nil if the command ignores it.
   static func name(of flag: String, in command: [String]) -> String? {
-    let renaming = renamings.first { $0.old == flag && command.starts(with: $0.command) }
+    let renaming = (renamings + synonyms).first {
+      $0.old == flag && command.starts(with: $0.command)
+    }
     return renaming.map(\.new) ?? flag
   }
 

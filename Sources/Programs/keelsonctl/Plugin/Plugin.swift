@@ -53,6 +53,7 @@ struct Plugin: ParsableCommand {
         .error, "unknown flag: \(flag.prefix { $0 != "=" }); only keelsonctl uses the etcd API")
     }
     func firstWord() -> Int? { words.firstIndex { !$0.hasPrefix("-") } }
+    if let index = firstWord(), words[index] == "kube" { words.remove(at: index) }
     if let index = firstWord(), words[index] == "help" { words[index] = "--help" }
     guard let index = firstWord(), words != ["version"] else {
       if let flag = words.first(where: {

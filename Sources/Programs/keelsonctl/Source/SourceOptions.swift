@@ -20,6 +20,14 @@ struct SourceOptions: ParsableArguments {
   @OptionGroup var archive: ArchiveOptions
   @OptionGroup var server: ServerOptions
 
+  /// The name of a backup means one in the member's target, unless a flag names another source.
+  mutating func validate() {
+    guard state.backupName != nil, archive.target == nil, snapshot == nil,
+      server.kube.kubeconfig == nil, Plugin.flags == nil
+    else { return }
+    archive.target = Session.environment["KEELSON_BACKUP_TARGET"].flatMap { $0.isEmpty ? nil : $0 }
+  }
+
   /// Checks that the flags fit together, and returns the moment that they select.
   /// - Parameter inOwnBackups: whether a member reads its own backup target for the command.
   func moment(inOwnBackups: Bool = false) throws(Failure) -> PastMoment? {

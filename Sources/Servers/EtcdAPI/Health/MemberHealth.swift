@@ -78,8 +78,9 @@ package final class MemberHealth: Sendable {
     }
     if alarms.contains(.noSpace) {
       let advice =
-        "It accepts only reads and deletions. Delete objects or keys, raise --quota-backend-bytes,"
-        + " or compact the history if automatic compaction is off. See docs/compaction.md."
+        "It accepts only reads and deletions. Raise --quota-backend-bytes, or delete what"
+        + " 'keelsonctl kube usage' shows. If automatic compaction is off, only"
+        + " 'keelsonctl compaction REVISION' then frees the space, and ends the history there."
       found.append(Problem(.storeFull, .error, "the store is full", advice: advice))
     }
     if member.peers.contains(where: { !$0.isConnected }) {
