@@ -233,6 +233,7 @@ struct SchemaTests {
         group: harbour.example
         version: v1
         scope: Cluster
+        preserveUnknownFields: false
         names: {plural: buoys, kind: Buoy}
         versions: [{name: v1, served: true, storage: true}]
         additionalPrinterColumns: [{name: Light, type: string, JSONPath: .spec.light}]
@@ -248,6 +249,22 @@ struct SchemaTests {
     let spec = try #require(type.field(named: "spec")?.type.innermostStructure)
     #expect(spec.field(named: "light")?.type == .string)
     #expect(!type.keepsUnknownFields)
+  }
+
+  @Test(
+    "a stored CRD without preserveUnknownFields has the default of its own version",
+    arguments: [("v1beta1", true), ("v1", false)] as [(ByteString, Bool)])
+  func pruningDefault(version: ByteString, keepsAll: Bool) throws {
+    let spec: ByteString = """
+      {"group": "example.test", "names": {"kind": "Thing", "plural": "things"}, "versions": [{"name": "v1"}],
+       "validation": {"openAPIV3Schema": {"properties": {"known": {"type": "string"}}}}}
+      """
+    let crd = Value.object([
+      "apiVersion": .string("apiextensions.k8s.io/" + version),
+      "spec": try Value(json: Bytes(spec.utf8)),
+    ])
+    let schema = try #require(ResourceType(crd: crd)?.schemas["example.test/v1"])
+    #expect(schema.keepsUnknownFields == keepsAll)
   }
 
   @Test("no CRD changes the schemas of built-in kinds")

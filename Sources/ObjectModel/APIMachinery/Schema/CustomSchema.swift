@@ -21,7 +21,9 @@ struct CustomSchema {
       }
     }
     if versions.isEmpty, let version = spec["version"]?.string { versions = [(version, shared)] }
-    let keepsAll = spec["preserveUnknownFields"]?.boolValue == true
+    // A stored CRD is read in its own version, and v1beta1 has the other default.
+    let isBeta = crd["apiVersion"] == "apiextensions.k8s.io/v1beta1"
+    let keepsAll = spec["preserveUnknownFields"]?.boolValue ?? isBeta
     return versions.map { version in
       let identity = GroupVersionKind(apiVersion: "\(group)/\(version.name)", kind: kind)
       let own = spec["versions"]?.elements?.first { $0["name"]?.string == version.name }
