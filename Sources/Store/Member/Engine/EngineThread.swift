@@ -76,6 +76,7 @@ final class EngineThread: @unchecked Sendable {
     shared.engineWork.writeSmallFiles()
     attempt { () throws(StoreError) in _ = try shared.store.flush() }
     shared.engineWork.abandonCompactions()
+    shared.engineWork.abandonPreparation()
   }
 
   /// Does all pending work. Returns false if the engine failed with a possibly transient error.

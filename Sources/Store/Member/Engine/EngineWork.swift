@@ -161,6 +161,9 @@ final class EngineWork: Sendable {
 
   func runPreparation() { state.withLock { $0.preparation.take() }?.run() }
 
+  /// A pending preallocation holds the log's lock, which a stopped member must release.
+  func abandonPreparation() { state.withLock { $0.preparation = nil } }
+
   /// Schedules a write of the member list's copy, in place of any earlier one that has not begun.
   func saveMemberList(_ write: @escaping @Sendable () -> Void) {
     state.withLock { $0.memberListWrite = write }
