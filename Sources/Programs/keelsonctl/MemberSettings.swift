@@ -42,10 +42,16 @@ enum MemberSettings {
   /// The member's backup target. Reading it does not count as a use of the settings.
   static var ownTarget: String? { stored["KEELSON_BACKUP_TARGET"] }
 
-  /// The script that `cluster bootstrap` has put beside the settings.
+  /// Whether the member encrypts its backups, even if this user cannot read the key.
+  static var namesBackupKey: Bool { stored["KEELSON_BACKUP_KEY_FILE"]?.isEmpty == false }
+
+  /// The script of `cluster bootstrap`, if it loads all settings. It reads only the file beside it.
   static var startScript: String? {
-    let scripts = files.map { $0.path.replacing(/[^\/]*$/, with: "start", maxReplacements: 1) }
-    return scripts.first { unsafe access($0, X_OK) == 0 }
+    let used = files.filter { $0.variables?.isEmpty != true }.map(\.path)
+    guard used.count == 1, used[0].hasSuffix("/keelson.env") else { return nil }
+
+    let script = String(used[0].dropLast("keelson.env".count)) + "start"
+    return unsafe access(script, X_OK) == 0 ? script : nil
   }
 
   /// The variables that name files with secrets, which often only the member's account can read.

@@ -62,7 +62,7 @@ extension APIError {
 
   /// Users of the Kubernetes API may have no access to the etcd API.
   private static func forKubectl(_ cause: String) -> ByteString {
-    ByteString(cause).replacing("`keelsonctl ", with: "`kubectl keelson ")
+    ByteString(cause).replacing("`keelsonctl kube ", with: "`kubectl keelson ")
   }
 
   /// Maps a failed proposal to a status.

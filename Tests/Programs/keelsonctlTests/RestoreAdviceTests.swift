@@ -29,5 +29,9 @@ struct RestoreAdviceTests {
     #expect(advice.text.contains("they were a=http://a:1,b=http://b:1,c=http://c:1"))
     #expect(advice.text.contains("Next, restore in the same way on the other machines."))
     #expect(!advice.text.contains("keelson --data-dir"))
+
+    // The unit's settings name no members here.
+    advice.launcher = .systemd
+    #expect(advice.text.hasSuffix("Otherwise each would serve alone.\n"))
   }
 }

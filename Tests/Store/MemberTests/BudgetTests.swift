@@ -42,7 +42,7 @@ struct BudgetTests {
       await Self.put("/app/logs/new", bytes: 4_000, at: member)
         == .overBudget(
           "prefix /app/logs/ uses 4.9 KiB of its storage budget of 8.0 KiB, and the request adds "
-            + "4.0 KiB; see `keelsonctl usage`"))
+            + "4.0 KiB; see `keelsonctl kube usage`"))
     #expect(await Self.put("/app/other", bytes: 9_000, at: member) == nil)
     try await cluster.leader().putEventually("/keelson/budgets//app/logs/", "0")
     #expect(await Self.put("/app/logs/old", bytes: 5_000, at: member) == nil)

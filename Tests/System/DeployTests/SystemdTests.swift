@@ -149,7 +149,7 @@ struct SystemdTests {
     var environment = try Self.environment(commented, in: folder)
     #expect(environment["ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL"] == "5s")
     #expect(environment["SWIFT_BACKTRACE"] == "enable=no")
-    let help = try await run(try Programs.ours("keelson"), ["--help"]).output
+    let help = try await run(try Programs.ours("keelson"), ["--help-all"]).output
     for name in environment.keys where name != "SWIFT_BACKTRACE" {
       let word = try #require(name.wholeMatch(of: /(?:KEELSON|ETCD)_(.+)/)).1
       let flag = "--" + word.lowercased().replacingOccurrences(of: "_", with: "-")

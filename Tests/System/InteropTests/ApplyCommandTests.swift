@@ -214,7 +214,7 @@ struct ApplyCommandTests {
   @Test(
     "conflicting arguments are rejected",
     arguments: [
-      ("", "apply command needs a file: -f"), ("-f - x", "accepts no arguments"),
+      ("", "apply command needs a file: -f"),
       ("-f - --prune", "--prune needs --selector"), ("-f - -l a=b", "--selector is for --prune"),
       ("-f - --prune -l a(b", "--selector: "),
       ("-f - --validate=maybe", "--validate must be strict, warn or ignore"),

@@ -105,7 +105,7 @@ struct TimelineTests {
         try FileManager.default.removeItem(atPath: data + "/member")
         let outcome = try await cluster.mustControl(
           "snapshot", "restore", file, "--data-dir", data)
-        #expect(outcome.errors.contains("keelsonctl kube revoke"))
+        #expect(outcome.errors.contains("revoked since then are valid again"))
       }
       try await checkJump()
       // Its revisions are close to the clock.

@@ -58,22 +58,27 @@ struct ArchiveOptions: ParsableArguments {
     var completed = self
     completed.target = url
 
-    // On another machine, the same URL can lead to an empty directory or to another S3 server.
-    guard try !completed.open().target.directories().isEmpty else {
+    // On another machine, the same URL can lead to an empty directory, or to another cluster's backups.
+    let own = try await Self.timeline(of: session.client)
+    let found = try completed.open().target.directories().compactMap(TimelineID.init)
+    guard let own, found.contains(own) else {
       throw Failure(
         .error,
-        "from here, that target is empty. If 'keelsonctl status' shows backups, run this command"
-          + " on a member's machine; otherwise the member has not written any yet")
+        "from here, that target has no backups of this store. If 'keelsonctl status' shows some,"
+          + " run this command on a member's machine")
     }
     return completed
   }
 
+  /// The member's key and credentials belong to its own target.
+  var usesMemberSettings: Bool {
+    let named = target ?? Subprocess.environment["KEELSON_BACKUP_TARGET"] ?? ""
+    return named.isEmpty || Self.place(named) == MemberSettings.ownTarget.flatMap(Self.place)
+  }
+
   /// Opens the target. The server's environment variables stand in for missing flags.
   func open() throws -> Archive {
-    // The member's key and credentials belong to its own target.
-    let named = target ?? Subprocess.environment["KEELSON_BACKUP_TARGET"] ?? ""
-    let isOwn = named.isEmpty || Self.place(named) == MemberSettings.ownTarget.flatMap(Self.place)
-    let environment = (isOwn ? Session.environment : Subprocess.environment)
+    let environment = (usesMemberSettings ? Session.environment : Subprocess.environment)
       .filter { !$0.value.isEmpty }
     guard let text = target ?? environment["KEELSON_BACKUP_TARGET"] else {
       throw Failure.badArguments(Self.missingTarget)

@@ -37,9 +37,10 @@ struct BackupCreate: AsyncParsableCommand {
     // Fail before the download if the target is unusable.
     let catalog = try opened.recentCatalog(of: timeline)
     opened.warnOfClock()
-    if opened.keys.writingKeyID.isEmpty, catalog.backups.last?.keyID.isEmpty == false,
-      !archive.allowUnencrypted
-    {
+    let needsKey =
+      catalog.backups.last?.keyID.isEmpty == false
+      || (archive.usesMemberSettings && MemberSettings.namesBackupKey)
+    if opened.keys.writingKeyID.isEmpty, needsKey, !archive.allowUnencrypted {
       throw Failure.badArguments(
         "the other backups are encrypted: give --backup-key-file, or --allow-unencrypted")
     }

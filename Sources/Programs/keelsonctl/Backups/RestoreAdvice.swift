@@ -84,6 +84,9 @@ struct RestoreAdvice {
 
   /// The first start fixes the members for good. So no command is offered that lacks their settings.
   private var start: String {
+    if isCluster, voters == nil {
+      return " with flags or settings that name all members. Otherwise each would serve alone."
+    }
     switch launcher {
     case .systemd: return ":\n  systemctl enable --now --no-block keelson"
     case .script(let path): return ":\n  \(ShellCommand(words: [path]))"

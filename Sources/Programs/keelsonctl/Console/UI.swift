@@ -16,8 +16,8 @@ struct UI: AsyncParsableCommand {
       --kubeconfig, it takes the files in KUBECONFIG, or ~/.kube/config. Keep the printed URL \
       to yourself: its token gives these rights. The links in the console have no token.
 
-      With --endpoints, keelsonctl also shows the keys that the etcd API lets you read. It then \
-      shows objects only with --kubeconfig or --context.
+      With the etcd API, which --endpoints selects, it also shows the keys that you may read. It \
+      then shows objects only with --kubeconfig or --context.
       """,
     examples: [
       "keelsonctl kube ui --kubeconfig data/kube/admin.kubeconfig"

@@ -82,10 +82,8 @@ struct KubeUser: AsyncParsableCommand {
 
     let session: UserSession?
     if keepsFile {
-      session = try await file.existingSession(
-        of: request, in: enrollment, mayBeOutOfReach: server != nil)
-      let state = session == nil ? "cannot be tested from here" : "already works for \(name)"
-      Self.say("Kept \(file.path), which \(state)")
+      session = try await file.existingSession(of: request, in: enrollment)
+      Self.say("Kept \(file.path), which already works for \(name)")
     } else {
       session = try await issue(request, into: file, by: enrollment, isBound: binding != nil)
     }

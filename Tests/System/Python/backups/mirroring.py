@@ -111,7 +111,7 @@ class Basics(EtcdCase):
             self.assertIn("the mirror did not see its source from", history.stderr)
         self.assertRegex(must_run(KEELSONCTL, self.copy, "kube", "history", "--since=1h"), r"\n<unknown> +\d+ +deleted.*late +<unknown>")
         self.assertIn("1 object would be", self.control("kube", "recover", "cm/late", self.target, "--dry-run"))
-        self.refused(f"--endpoints {self.source_url} .*--target", KEELSONCTL, self.copy, "kube", "recover", "cm/late", "--yes")
+        self.refused(f"--endpoints {self.source_url} .*--backup-target", KEELSONCTL, self.copy, "kube", "recover", "cm/late", "--yes")
 
         self.mirror.kill()
         self.put("lost", "2")

@@ -143,7 +143,7 @@ class Reports(Case):
         backup, revision = re.findall(r"backup (\S+) .* revision (\d+)", self.control("backup", "create", target))[0]
         self.archive(b"a mistake")
 
-        advice = f"For the state of that backup, add --to-revision {revision}\n"
+        advice = "For the state of that backup, give --at in place of --backup\n"
         for command in (["export", self.folder / "newest.db"], ["restore", f"--data-dir={self.folder}/newest"]):
             self.assertIn(advice, self.control("backup", *command, target, f"--backup={backup}"))
         self.assertIn(b"a mistake", (self.folder / "newest.db").read_bytes())
@@ -151,6 +151,9 @@ class Reports(Case):
         text = self.control("backup", "export", self.folder / "named.db", target, f"--backup={backup}", f"--to-revision={revision}")
         self.assertNotIn("warning", text)
         self.assertNotIn(b"a mistake", (self.folder / "named.db").read_bytes())
+
+        self.assertNotIn("warning", self.control("backup", "export", self.folder / "at.db", target, f"--at={backup}"))
+        self.assertNotIn(b"a mistake", (self.folder / "at.db").read_bytes())
 
     def test_history_before_the_last_full_backup(self) -> None:
         target = f"--target=file://{self.folder}"

@@ -52,21 +52,26 @@ class MemberMachine(Commands):
         self.assertTrue(os.listdir(self.folder / "log"))
         self.assertTrue(restored.stderr.endswith(f"\n  {self.folder}/start\n"), restored.stderr)
 
+        # The script would not load a second file.
+        self.environment["KEELSONCTL_MEMBER_SETTINGS"] += f":{self.write('default', f'KEELSON_DATA_DIR={self.folder}/moved')}"
+        moved = self.command("keelsonctl backup restore --data-dir moved --wal-dir moved-log")
+        self.assertTrue(moved.stderr.endswith("as usual, with its settings.\n"), moved.stderr)
+
         # A copy gets nothing of the member's.
         self.assertIn("--backup-target is needed", self.command("keelsonctl backup restore --data-dir copy", code=128).stderr)
 
-    def test_a_target_that_the_member_names_must_have_backups(self):
+    def test_a_target_that_the_member_names_must_have_its_backups(self):
         self.environment["KEELSONCTL_ENDPOINTS"] = self.member.endpoint
         self.command(f"keelsonctl backup restore --backup-key-file {self.key} --data-dir copy")
 
-        # As on two machines, this path leads the member to its volume, and the command to an empty mount point.
-        for folder in "machine/volume", "volume":
-            (self.folder / folder).mkdir(parents=True)
+        # As on two machines, this path leads the member to its volume, and the command to another cluster's backups.
+        (self.folder / "machine/volume").mkdir(parents=True)
+        (self.folder / "volume").symlink_to("backups")
         with contextlib.chdir(self.folder / "machine"):
             remote = Member(self, "--unsafe-no-fsync", "--backup-target=file:///proc/self/cwd/volume", name="remote").start()
         until(lambda: os.listdir(self.folder / "machine/volume"), "the member's first backup")
-        self.assertIn("that target is empty", self.command(f"keelsonctl --endpoints {remote.endpoint} backup create", code=1).stderr)
-        self.assertEqual(os.listdir(self.folder / "volume"), [])
+        self.assertIn("no backups of this store", self.command(f"keelsonctl --endpoints {remote.endpoint} backup create", code=1).stderr)
+        self.assertEqual(len(os.listdir(self.folder / "backups")), 1)
 
 
 if __name__ == "__main__":

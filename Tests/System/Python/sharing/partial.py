@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import Any
 
 from harness import Case, named, until
-from review.mock_server import MockServer
+from mock_server import MockServer
 from review.support import GROUP, audit_flags, binding, core, manifest, rbac, rule, write_kubeconfig
 from teams import ALL_MAPS, NAMESPACES, Teams, config_map, titles
 

@@ -6,7 +6,7 @@ import unittest
 from typing import Any
 
 from harness import Case, encryption, until
-from review.mock_server import MockServer
+from mock_server import MockServer
 from review.support import audit_flags, binding, core, rbac, rule, write_kubeconfig
 from teams import ALL_MAPS, NAMESPACES, Teams, define_things, events, thing, things, titles
 

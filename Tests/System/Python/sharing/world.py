@@ -4,7 +4,7 @@ import json
 from collections import Counter
 
 from harness import encryption, named, until
-from review.mock_server import MockServer
+from mock_server import MockServer
 from review.support import core, manifest, rbac, rule, write_kubeconfig
 from teams import Teams
 

@@ -32,10 +32,9 @@ struct KubeconfigOutput {
   }
 
   /// Connects with the existing file, which must be a working kubeconfig of this user and cluster.
-  /// - Returns: nil if its server cannot be reached from here, and that is allowed.
-  func existingSession(
-    of request: UserRequest, in enrollment: any UserEnrollment, mayBeOutOfReach: Bool
-  ) async throws -> UserSession? {
+  func existingSession(of request: UserRequest, in enrollment: any UserEnrollment) async throws
+    -> UserSession
+  {
     // Another file's credential plugin must not run, and its server must not be contacted.
     let servers = enrollment.servers.compactMap { HTTPAddress($0)?.endpoint }
     guard let access = try? KubernetesAccess(kubeconfig: path, context: nil),
@@ -45,7 +44,6 @@ struct KubeconfigOutput {
     do {
       return try await UserSession(access, of: request, in: enrollment)
     } catch {
-      if mayBeOutOfReach, Failure(error).status == .badConnection { return nil }
       throw existence(", and does not work for \(request.name): \(Failure(error).message)")
     }
   }
