@@ -30,6 +30,8 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - name: Let Git read the checkout, which the runner's user owns
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Install micromamba, which provides kube-apiserver
         uses: mamba-org/setup-micromamba@v2
         with:
