@@ -89,6 +89,19 @@ struct PackageTests {
     #expect(response.code == 0 && response.output.split(separator: "\n").count == 5, "\(response)")
   }
 
+  @Test("the installer installs the tarball for a user without rights")
+  func installer() async throws {
+    let script = #"""
+      cp "$0" "$1"/SHA256SUMS "$1"/keelson-*.tar.gz "$2" && cd "$2" && chown -R 65534 . &&
+        HOME=$PWD setpriv --reuid 65534 --regid 65534 --clear-groups sh -c '
+          sh install.sh "file://$PWD" && .local/bin/kubectl-keelson --help'
+      """#
+    let folder = try TemporaryDirectory()
+    let paths = [Programs.packageRoot + "/deploy/install.sh", try await Self.packages.value]
+    let response = try await run("/bin/sh", ["-c", script] + paths + [folder.path])
+    #expect(response.output.contains("USAGE: kubectl keelson"), "\(response)")
+  }
+
   /// Checks the files that accompany the programs in a folder, and that the programs are stripped.
   private func expectAll(in folder: String) async throws {
     for program in ["keelson", "keelsonctl"] {

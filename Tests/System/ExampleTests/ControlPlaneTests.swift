@@ -25,7 +25,7 @@ struct ControlPlaneTests {
       "scripts/install-programs", "scripts/package",
       "scripts/check-release", "scripts/release", "scripts/merge-releases",
       "deploy/debian/postinst", "deploy/debian/prerm", "deploy/debian/postrm",
-      "deploy/container-start",
+      "deploy/container-start", "deploy/install.sh", "deploy/check-manifests",
     ]
     let response = try await run(
       try Programs.peer("bin/shellcheck"),

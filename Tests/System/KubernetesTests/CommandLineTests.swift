@@ -19,6 +19,9 @@ struct CommandLineTests {
   @Test("the make targets and scripts of the manual start")
   func entryPoints() async throws { try await runPythonTests("commands/entry_points") }
 
+  @Test("the installer checks a release before it installs it, and the Action reports findings")
+  func installing() async throws { try await runPythonTests("commands/installing") }
+
   @Test("the version changes with the feature level and the chart, and a release is dated")
   func releases() async throws { try await runPythonTests("commands/releases") }
 
