@@ -24,7 +24,12 @@ public struct APIApproval {
   public init?(of crd: Value) {
     let group = "." + CRD(crd).spec.group
     guard group.hasSuffix(".k8s.io") || group.hasSuffix(".kubernetes.io") else { return nil }
-    text = CRD(crd).metadata.annotations[Self.annotation] ?? ""
+    self.init(annotatedOn: CRD(crd))
+  }
+
+  /// Reads the annotation, whatever the group is.
+  init(annotatedOn crd: CustomResourceDefinition) {
+    text = crd.metadata.annotations[Self.annotation] ?? ""
   }
 
   public var state: State {

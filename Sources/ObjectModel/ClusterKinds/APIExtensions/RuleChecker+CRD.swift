@@ -130,7 +130,7 @@ extension RuleChecker {
 
   private mutating func checkApproval(_ crd: CRD, replacing old: CRD?) {
     guard let approval = APIApproval(of: crd.raw),
-      approval.state != old.flatMap({ APIApproval(of: $0.raw) })?.state
+      approval.state != old.map({ APIApproval(annotatedOn: $0).state })
     else { return }
 
     let field = \CRD.metadata.annotations[APIApproval.annotation]

@@ -10,6 +10,8 @@ enum IntendedDifference: String {
   case emptiedByApply
   /// An object with a value of the wrong type keeps its `managedFields`, and can be repaired by an apply.
   case mistypedObject
+  /// A write of the status neither takes nor releases the ownership of metadata, as in later releases.
+  case metadataOfStatus
 
   /// Classifies different outcomes; nil if the difference is a bug.
   /// - Parameter current: the object before the request.
@@ -37,8 +39,24 @@ enum IntendedDifference: String {
       rest(current) == rest(here.response.elements?.first)
     {
       self = .invalidRest
+    } else if request.path.contains("/status"), Self.differOnlyInOwnedMetadata(here, there) {
+      self = .metadataOfStatus
     } else {
       return nil
     }
+  }
+
+  private static func differOnlyInOwnedMetadata(
+    _ here: ComparedServer.Outcome, _ there: ComparedServer.Outcome
+  ) -> Bool {
+    func owned(_ outcome: ComparedServer.Outcome) -> [ByteString] {
+      outcome.stored.list("metadata", "managedFields")
+        .map { $0.with(path: ["fieldsV1", "f:metadata"], nil) }
+        .filter { $0["fieldsV1"] != .emptyObject }.map(\.jsonText).sorted()
+    }
+    if there.status == 409, here.status == 200 {
+      return there.message.contains(".metadata.") && !there.message.contains(".status")
+    }
+    return here.untracked.differences(from: there.untracked).isEmpty && owned(here) == owned(there)
   }
 }
