@@ -192,7 +192,7 @@ struct OverviewPageTests {
         try await browser.open("http://\(server.endpoint)/")
         try await browser.waits(for: "The last backup failed", refreshing: true)
         try await browser.waits(for: "The server certificate expires within 3 days")
-        try await browser.waits(for: "raise --quota-backend-bytes")
+        try await browser.waits(for: "Raise --quota-backend-bytes")
         try await browser.waits(for: "Newest restorable moment")
         try await browser.waits(for: "passed", seconds: 300)
         #expect(try await !browser.text.contains("All is well"))
