@@ -12,10 +12,10 @@ inputs:
     description: The folder with the manifests.
     default: .
   validate-args:
-    description: Further flags for `keelsonctl kube validate`, separated by spaces or lines.
+    description: Further flags for `keelsonctl kube validate`, with quotes as in a shell.
     default: ""
   check-access-args:
-    description: Further flags for `keelsonctl kube check-access`, separated by spaces or lines.
+    description: Further flags for `keelsonctl kube check-access`, with quotes as in a shell.
     default: ""
   upload:
     description: 'Whether to upload the results to code scanning, which needs the permission `security-events: write`.'
@@ -43,14 +43,14 @@ runs:
 
     - name: Upload the results of validate
       if: ${{ !cancelled() && inputs.upload == 'true' && steps.check.outputs.validate != '' }}
-      uses: github/codeql-action/upload-sarif@v3
+      uses: github/codeql-action/upload-sarif@v4
       with:
         sarif_file: ${{ steps.check.outputs.validate }}
         category: keelson-validate:${{ inputs.path }}
 
     - name: Upload the results of check-access
       if: ${{ !cancelled() && inputs.upload == 'true' && steps.check.outputs.check-access != '' }}
-      uses: github/codeql-action/upload-sarif@v3
+      uses: github/codeql-action/upload-sarif@v4
       with:
         sarif_file: ${{ steps.check.outputs.check-access }}
         category: keelson-check-access:${{ inputs.path }}

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Installs a release of Keelson for one user: install.sh URL [--prefix DIR] [--sha256 SUM]
-# URL is the folder with the release's tarballs and SHA256SUMS. The files go to DIR/opt/keelson, and
+# URL has the release's tarballs and SHA256SUMS, and can be a local folder. The files go to DIR/opt/keelson, and
 # links to the programs to DIR/bin. DIR is ~/.local by default. --sha256 pins the tarball's checksum.
 set -eu
 
@@ -33,6 +33,7 @@ parse() {
   done
   [ -n "$url" ] || usage
   prefix=${prefix:-$HOME/.local}
+  if [ -d "$url" ]; then url=file://$(cd "$url" && pwd | sed 's/%/%25/g; s/ /%20/g; s/#/%23/g; s/?/%3F/g'); fi
 }
 
 check_machine() {
@@ -51,6 +52,8 @@ check_machine() {
 check_url() {
   case $url in
     https://* | file://*) return ;;
+    http://*) ;;
+    *) fail "$url is neither a URL nor a folder" ;;
   esac
   [ -z "$pinned" ] || return 0
   printf '%s\n' "$url" | grep -Eq '^http://(127\.0\.0\.1|localhost)(:[0-9]+)?(/|$)' ||
@@ -101,6 +104,15 @@ check_programs() {
   done
 }
 
+# An upgrade deletes the old folder, which must hold nothing but a release.
+check_folder() {
+  for path in "$prefix"/opt/keelson/* "$prefix"/opt/keelson/.[!.]*; do
+    if [ -e "$path" ] && [ ! -e "$work/new/${path##*/}" ]; then
+      fail "$path is no part of a release: move it elsewhere, or give another --prefix"
+    fi
+  done
+}
+
 replace() {
   if [ -e "$prefix/opt/keelson" ]; then mv "$prefix/opt/keelson" "$work/old"; fi
   mv "$work/new" "$prefix/opt/keelson"
@@ -127,6 +139,7 @@ main() {
   mkdir "$work/new"
   tar -xzf "$work/$tarball" -C "$work/new" --strip-components=1 --no-same-owner
   check_programs
+  check_folder
   replace
 
   version=$("$prefix/bin/keelsonctl" --version) || fail "the links in $prefix/bin do not lead to the programs"

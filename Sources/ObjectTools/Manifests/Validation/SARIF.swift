@@ -12,8 +12,14 @@ package enum SARIF {
       "level": level, "message": Self.message(message), "ruleId": .string(rule),
     ])
     guard let file else { return result }
+
+    // GitHub does not find a file whose path starts with "./".
+    var relative = file
+    while relative.hasPrefix("./") {
+      relative = ByteString(relative.dropFirst(2).drop { $0 == "/" })
+    }
     let path = ValidationFormat.escaped(
-      PercentEncoding.encoded(Bytes(file.utf8)), [":": "%3A", "?": "%3F"])
+      PercentEncoding.encoded(Bytes(relative.utf8)), [":": "%3A", "?": "%3F"])
     let location: Value.Object = [
       "artifactLocation": .object(["uri": .string(path.hasPrefix("/") ? "file://" + path : path)]),
       "region": .object([

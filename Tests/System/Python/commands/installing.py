@@ -75,7 +75,7 @@ class Installer(ReleaseCase):
         self.install(self.url + "/", "--sha256", self.publish("1.1.0"))
         self.assertEqual(self.installed(), "1.1.0")
 
-        self.install(self.url, "--prefix", "my tools")
+        self.install("served", "--prefix", "my tools")
         self.assertEqual(self.command("", "my tools/bin/keelson").stdout, "1.1.0\n")
 
     def test_a_failure_names_its_cause_and_keeps_the_installed_release(self):
@@ -94,6 +94,10 @@ class Installer(ReleaseCase):
         with (self.served / f"keelson-2.0.0-linux-{ARCHITECTURE}.tar.gz").open("ab") as tarball:
             tarball.write(b"damage")
         refused("has the checksum")
+
+        self.publish("2.0.0")
+        self.write(".local/opt/keelson/data", "precious")
+        refused("data is no part of a release")
 
         self.publish("2.0.0", architecture="riscv64")
         refused(f"no tarball for {ARCHITECTURE}")
@@ -137,10 +141,11 @@ class Action(ReleaseCase):
         result, findings = self.run_action(check_access_args="--exclude base")
         self.assertEqual((result.returncode, findings["validate"]), (1, 1), result)
         self.assertGreater(findings["check-access"], 0)
-        self.assertIn("| my manifests/base/map.yaml:4", result.stdout)
+        self.assertIn("\nmy manifests/base/map.yaml:4", result.stdout)
 
-        result, findings = self.run_action(validate_args="--exclude\nbase", check_access_args="--exclude base --fail-on never")
+        result, findings = self.run_action(validate_args="--exclude\n'base'", check_access_args="--exclude base --fail-on never")
         self.assertEqual(result.returncode, 0, result)
+        self.assertIn("cluster-admin to all users", result.stdout)
 
         # A check that could not run has no results, and its flags are no shell code.
         result, findings = self.run_action(validate_args="--misspelled $(touch${IFS}ran)", check_access_args="--misspelled")

@@ -457,7 +457,7 @@ class Results(Deployments):
     def sarif(self, *words, code):
         [run] = json.loads(self.command(*words, "-R", "-f", ".", "-o", "sarif", code=code))["runs"]
         places = [(result["ruleId"], result["locations"][0]["physicalLocation"]) for result in run["results"]]
-        return [(rule, place["artifactLocation"]["uri"].removeprefix("./"), place["region"]["startLine"]) for rule, place in places]
+        return [(rule, place["artifactLocation"]["uri"], place["region"]["startLine"]) for rule, place in places]
 
     def test_charts_are_counted(self):
         self.write(bootstrap(flux("shop", "shop")) | {
