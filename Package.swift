@@ -1,15 +1,22 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-/// The settings of all our targets: the Swift 6 language mode, the upcoming features that make dependencies and
-/// isolation explicit, and warnings as errors.
-let strict: [SwiftSetting] = [
-  .enableUpcomingFeature("ExistentialAny"),
-  .enableUpcomingFeature("InternalImportsByDefault"),
-  .enableUpcomingFeature("MemberImportVisibility"),
-  .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
-  .treatAllWarnings(as: .error),
-]
+// Warnings are errors only for the compiler in .swift-version. Another one may warn of code that is correct.
+#if compiler(>=6.3.1) && compiler(<6.3.2)
+  let warnings: [SwiftSetting] = [.treatAllWarnings(as: .error)]
+#else
+  let warnings: [SwiftSetting] = []
+#endif
+
+/// The settings of all our targets: the Swift 6 language mode, and the upcoming features that make dependencies and
+/// isolation explicit.
+let strict: [SwiftSetting] =
+  [
+    .enableUpcomingFeature("ExistentialAny"),
+    .enableUpcomingFeature("InternalImportsByDefault"),
+    .enableUpcomingFeature("MemberImportVisibility"),
+    .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
+  ] + warnings
 
 /// Shipped code also marks each use of an unsafe construct.
 let shipped = strict + [.strictMemorySafety()]
