@@ -454,6 +454,57 @@ struct FlagTests {
     #expect(try ServerSettings(values).member.quotaBytes == 2 << 30)
   }
 
+  @Test(
+    "a plain number keeps its flag's unit, and a value with a unit is converted",
+    arguments: [
+      ("election-timeout", "2000", 2_000), ("election-timeout", "2s", 2_000),
+      ("heartbeat-interval", "0.25s", 250), ("auth-token-ttl", "1h30m", 5_400),
+      ("audit-log-maxage", "7", 7), ("audit-log-maxage", "7d", 7), ("audit-log-maxage", "48h", 2),
+      ("audit-log-maxsize", "200", 200), ("audit-log-maxsize", "1Gi", 1_024),
+      ("audit-log-maxsize", "5MiB", 5), ("self-signed-cert-validity", "730d", 2),
+    ] as [(String, String, Int64)])
+  func amounts(flag: String, value: String, count: Int64) throws {
+    #expect(try FlagValues(["--\(flag)=\(value)"], environment: [:]).number(flag) == count)
+  }
+
+  @Test(
+    "a value that is no whole number of its flag's unit is rejected",
+    arguments: [
+      ("election-timeout", "1500us", "milliseconds"), ("election-timeout", "1.5", "milliseconds"),
+      ("auth-token-ttl", "1500ms", "seconds"), ("auth-token-ttl", "-1m", "seconds"),
+      ("auth-token-ttl", "1Gi", "seconds"), ("audit-log-maxage", "36h", "days"),
+      ("audit-log-maxsize", "100M", "MiB"), ("audit-log-maxsize", "2097152.0", "MiB"),
+      ("self-signed-cert-validity", "90d", "years"),
+    ])
+  func remainders(flag: String, value: String, unit: String) {
+    let error = #expect(throws: FlagError.self) {
+      try FlagValues(["--\(flag)=\(value)"], environment: [:])
+    }
+    #expect(error?.description.contains("--\(flag): a whole number of \(unit) is expected") == true)
+  }
+
+  @Test("no flag for a time or a size is a bare integer")
+  func bareIntegers() {
+    for flag in FlagDefinition.all where flag.kind == .number {
+      #expect(!flag.name.contains(/timeout|interval|ttl|wait|age$|size|bytes|validity/))
+      #expect(!flag.help.contains(/, in (\w*seconds|days|years|MiB)|number of days/))
+    }
+  }
+
+  @Test("units reach the member's timeouts and the log's rotation")
+  func amountsInSettings() throws {
+    let rotation = #"{"maxsize": "1Gi", "maxage": "48h"}"#
+    let values = try FlagValues(
+      ["--election-timeout=2s", "--enable-log-rotation", "--log-rotation-config-json", rotation],
+      environment: ["ETCD_HEARTBEAT_INTERVAL": "200ms"])
+
+    let member = try ServerSettings(values).member
+    #expect(member.electionTimeoutMilliseconds == 2_000)
+    #expect(member.heartbeatMilliseconds == 200)
+    #expect(try RotationFlags.read(values)?.maxBytes == 1 << 30)
+    #expect(try RotationFlags.read(values)?.maxAgeDays == 2)
+  }
+
   @Test("--help fits on a screen, and its command lines are valid")
   func frontPage() throws {
     let lines = HelpText.frontPage.split(separator: "\n", omittingEmptySubsequences: false)

@@ -1,6 +1,10 @@
+internal import KeelsonCommandRuntime
+
 struct FlagDefinition: Sendable {
-  enum Kind: Sendable {
+  enum Kind: Equatable, Sendable {
     case text, number, size, boolean, duration, list
+    /// A duration or a size for which a plain number has this unit.
+    case amount(FlagUnit)
   }
 
   /// How the server treats a flag.

@@ -1,3 +1,5 @@
+internal import KeelsonCommandRuntime
+
 extension FlagDefinition {
   static let security = [
     works("cert-file", .text, "", .security, "Serving certificate for client traffic, PEM."),
@@ -14,7 +16,7 @@ extension FlagDefinition {
       "Type of the etcd API's auth tokens: simple, or jwt with options, such as"
         + " jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m."),
     works(
-      "auth-token-ttl", .number, "300", .security,
+      "auth-token-ttl", .amount(.seconds), "300", .security,
       "TTL of an unused simple token, in seconds."),
     works(
       "authorization-mode", .text, "RBAC", .security,
@@ -111,7 +113,7 @@ extension FlagDefinition {
       "auto-tls", .boolean, "false", .security,
       "Generates a self-signed certificate for client traffic at the first start."),
     works(
-      "self-signed-cert-validity", .number, "1", .security,
+      "self-signed-cert-validity", .amount(.years), "1", .security,
       "Validity of the certificates of --auto-tls and --peer-auto-tls, in years. They are"
         + " renewed before they expire."),
     works(

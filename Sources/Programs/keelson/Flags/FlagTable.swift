@@ -1,3 +1,5 @@
+internal import KeelsonCommandRuntime
+
 extension FlagDefinition {
   private static let noDiscovery =
     "the public discovery service has been shut down. Use --initial-cluster, --discovery-srv or"
@@ -92,10 +94,10 @@ extension FlagDefinition {
     works("max-request-bytes", .size, "1572864", .member, "Maximum size of a request."),
     works("max-txn-ops", .number, "128", .member, "Maximum number of operations in a transaction."),
     works(
-      "heartbeat-interval", .number, "100", .member,
+      "heartbeat-interval", .amount(.milliseconds), "100", .member,
       "Interval between Raft heartbeats, in milliseconds."),
     works(
-      "election-timeout", .number, "1000", .member,
+      "election-timeout", .amount(.milliseconds), "1000", .member,
       "Time without a leader before an election, in milliseconds. The minimum lease TTL is 1.5 times this value."
     ),
     works(
@@ -337,7 +339,7 @@ extension FlagDefinition {
       "audit-log-path", .text, "", .logging,
       "Path to the audit log. \"-\" means standard output."),
     works(
-      "audit-log-maxsize", .number, "100", .logging,
+      "audit-log-maxsize", .amount(.mebibytes), "100", .logging,
       "Size at which the audit log is rotated, in MiB. 0 means 100."),
     works(
       "audit-log-maxbackup", .number, "0", .logging,
@@ -347,7 +349,7 @@ extension FlagDefinition {
       "batch drops audit events that cannot be written. blocking and blocking-strict reject their requests instead."
     ),
     works(
-      "audit-log-maxage", .number, "0", .logging,
+      "audit-log-maxage", .amount(.days), "0", .logging,
       "Maximum number of days to retain rotated audit log files. 0 means no limit."),
     works(
       "warning-unary-request-duration", .duration, "300ms", .logging,
@@ -366,7 +368,7 @@ extension FlagDefinition {
     ignored("backend-bbolt-freelist-type", .text, "map", ownEngine),
     ignored("backend-batch-interval", .duration, "", ownEngine),
     ignored("backend-batch-limit", .number, "0", ownEngine),
-    ignored("bootstrap-defrag-threshold-megabytes", .number, "", ownEngine),
+    ignored("bootstrap-defrag-threshold-megabytes", .amount(.mebibytes), "", ownEngine),
     ignored("socket-reuse-port", .boolean, "false", "other processes cannot share the ports"),
     ignored("socket-reuse-address", .boolean, "false", "it is always on"),
     ignored(
@@ -394,11 +396,11 @@ extension FlagDefinition {
     ignored("enable-v2", .boolean, "false", noV2),
     ignored("experimental-enable-v2v3", .text, "", noV2),
     refused("proxy", .text, "off", noV2),
-    ignored("proxy-failure-wait", .number, "5000", noV2),
-    ignored("proxy-refresh-interval", .number, "30000", noV2),
-    ignored("proxy-dial-timeout", .number, "1000", noV2),
-    ignored("proxy-write-timeout", .number, "5000", noV2),
-    ignored("proxy-read-timeout", .number, "0", noV2),
+    ignored("proxy-failure-wait", .amount(.milliseconds), "5000", noV2),
+    ignored("proxy-refresh-interval", .amount(.milliseconds), "30000", noV2),
+    ignored("proxy-dial-timeout", .amount(.milliseconds), "1000", noV2),
+    ignored("proxy-write-timeout", .amount(.milliseconds), "5000", noV2),
+    ignored("proxy-read-timeout", .amount(.milliseconds), "0", noV2),
     refused("enable-distributed-tracing", .boolean, "false", noTracing),
     ignored("distributed-tracing-address", .text, "localhost:4317", noTracing),
     ignored("distributed-tracing-service-name", .text, "etcd", noTracing),

@@ -1,3 +1,4 @@
+internal import KeelsonCommandRuntime
 internal import KeelsonDocuments
 internal import KeelsonPrimitives
 
@@ -126,6 +127,7 @@ struct FlagValues: Sendable {
     switch flag.kind {
     case .text, .list: isValid = true
     case .number: isValid = Int64(value).map { $0 >= 0 } ?? false
+    case .amount(let unit): isValid = unit.count(parsing: value).map { $0 >= 0 } ?? false
     case .size:
       // As in etcd, a negative quota means none.
       let bytes = Quantity.bytes(parsing: ByteString(value))
@@ -151,6 +153,7 @@ struct FlagValues: Sendable {
     switch kind {
     case .text, .list: "any text"
     case .number: "a non-negative integer is expected"
+    case .amount(let unit): unit.expectation
     case .size: "a size such as 1048576, 500Mi or 2G is expected"
     case .boolean: "true or false is expected"
     case .duration: "a duration such as 300ms, 1h30m or 7d is expected"
@@ -191,7 +194,13 @@ struct FlagValues: Sendable {
     }
   }
 
-  func number(_ name: String) -> Int64 { Int64(text(name)) ?? 0 }
+  /// Returns an integer, or an amount in the unit of its flag.
+  func number(_ name: String) -> Int64 {
+    if case .amount(let unit)? = FlagDefinition.named(name)?.kind {
+      return unit.count(parsing: text(name)) ?? 0
+    }
+    return Int64(text(name)) ?? 0
+  }
 
   func bytes(_ name: String) -> Int64 { Quantity.bytes(parsing: ByteString(text(name))) ?? 0 }
 

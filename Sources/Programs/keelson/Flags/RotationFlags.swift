@@ -1,3 +1,4 @@
+internal import KeelsonCommandRuntime
 internal import KeelsonTelemetry
 
 /// Parses `--enable-log-rotation` and `--log-rotation-config-json`.
@@ -7,7 +8,9 @@ enum RotationFlags {
     guard values.flag("enable-log-rotation") else { return nil }
     var rotation = LogRotation()
     for (name, value) in try fields(values.text("log-rotation-config-json")) {
-      let number = Int(value).flatMap { (0...1_000_000).contains($0) ? $0 : nil }
+      let number = try Self.number(value, of: name).flatMap {
+        (0...1_000_000).contains($0) ? Int($0) : nil
+      }
       switch (name, number) {
       case ("maxsize", let number?): if number > 0 { rotation.maxBytes = number * 1_048_576 }
       case ("maxage", let number?): rotation.maxAgeDays = number
@@ -28,7 +31,21 @@ enum RotationFlags {
     return rotation
   }
 
-  /// Parses a flat JSON object whose values are numbers or booleans.
+  /// Returns the number of a field. A size or an age may also be a string with a unit.
+  private static func number(_ value: String, of name: String) throws(FlagError) -> Int64? {
+    let units: [String: FlagUnit] = ["maxsize": .mebibytes, "maxage": .days]
+    guard let unit = units[name], value.first == "\"", value.last == "\"" else {
+      return Int64(value)
+    }
+
+    guard let count = unit.count(parsing: String(value.dropFirst().dropLast())) else {
+      throw FlagError(
+        description: "--log-rotation-config-json: \"\(name)\" is \(value); \(unit.expectation)")
+    }
+    return count
+  }
+
+  /// Parses a flat JSON object whose values have neither commas nor colons.
   private static func fields(
     _ text: String
   ) throws(FlagError) -> [(name: String, value: String)] {
