@@ -27,9 +27,9 @@ enum Program {
   }
 
   /// Executes one command line, and returns the exit status.
-  static func run(_ arguments: [String]) async -> Int32 {
+  static func run(_ typed: [String]) async -> Int32 {
     var parsed: (any ParsableCommand)?
-    var arguments = arguments
+    var arguments = typed
     func report(_ lines: [String], _ status: Int32) -> Int32 {
       let command = CommandTree.command(in: arguments) ?? ""
       let lines = lines + lines.compactMap { KubectlHint.advice(for: $0, about: arguments) }
@@ -53,6 +53,7 @@ enum Program {
         return report(ParseFailure.lines(for: unknownSubcommand), ExitStatus.error.rawValue)
       }
       try CommandTree.checkEmptyArguments(arguments)
+      arguments = try PathArguments.declared(arguments)
       MemberSettings.allow(unlessNamedIn: arguments)
       var command = try Keelsonctl.parseAsRoot(arguments)
       parsed = command
@@ -74,7 +75,7 @@ enum Program {
       return 0
     } catch  where parsed == nil {
       return report(
-        ParseFailure.lines(for: Keelsonctl.message(for: error), arguments: arguments),
+        ParseFailure.lines(for: Keelsonctl.message(for: error), arguments: arguments, typed: typed),
         ExitStatus.error.rawValue)
     } catch {
       let failure = Failure(error)

@@ -21,7 +21,6 @@ struct KubectlHintTests {
       ("get pods -o yaml", "keelsonctl kube get pods"),
       ("user ann -n shop --clusterrole edit", "keelsonctl kube user"),
       ("open backup.db", "keelson open"),
-      ("kube undo --at 10m", "--since"),
       ("kube wait pod x --for=delete", "keelsonctl kube get KIND NAME --watch"),
       ("--user a:b kube delete -k folder", "kubectl kustomize FOLDER | keelsonctl"),
       ("kube delete -k folder", "kubectl kustomize FOLDER | keelsonctl kube delete -f -"),

@@ -16,7 +16,7 @@ struct KubeInitCluster: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "init-cluster",
     abstract: "Prepares the cluster for nodes, and prints their 'kubeadm join' command.",
-    usage: "keelsonctl kube init-cluster --out <directory> [options]",
+    usage: "keelsonctl kube init-cluster [--out] <directory> [options]",
     discussion: """
       It writes kubeconfigs, settings and systemd units for kube-controller-manager and \
       kube-scheduler, and creates the objects that kubeadm needs. Members must have \

@@ -25,7 +25,7 @@ struct BarrierHolding: AsyncParsableCommand {
       """,
     examples: ["keelsonctl barrier hold /barriers/migration -- ./migrate-the-database"])
 
-  @Option(valueName: "seconds", help: "With a command: the TTL of the barrier's lease.")
+  @Option(unit: .seconds, help: "With a command: the TTL of the barrier's lease.")
   var ttl: Int64 = 10
 
   @Argument(
@@ -113,7 +113,7 @@ struct BarrierEnter: AsyncParsableCommand {
   @Option(valueName: "n", help: "The number of participants.")
   var participants: Int = 0
 
-  @Option(valueName: "seconds", help: "The TTL of this participant's lease.")
+  @Option(unit: .seconds, help: "The TTL of this participant's lease.")
   var ttl: Int64 = 10
 
   @Argument(

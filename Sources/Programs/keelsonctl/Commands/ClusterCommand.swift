@@ -55,8 +55,8 @@ struct ClusterBootstrap: AsyncParsableCommand {
   @Option(valueName: "text", help: "A unique token for the cluster (default: random).")
   var initialClusterToken: String?
 
-  @Option(valueName: "days", help: "How many days the certificates are valid.")
-  var days = 365
+  @Option(unit: .days, help: "How many days the certificates are valid.")
+  var days: Int = 365
 
   @Flag(help: "Encrypt Secrets and the cluster's own keys at rest, with a new key.")
   var encrypt = false
@@ -86,8 +86,8 @@ struct ClusterAdd: AsyncParsableCommand {
   )
   var dir = "cluster"
 
-  @Option(valueName: "days", help: "How many days the certificates are valid.")
-  var days = 365
+  @Option(unit: .days, help: "How many days the certificates are valid.")
+  var days: Int = 365
 
   @Argument(help: ArgumentHelp("The new member.", valueName: "name=host"))
   var words: [String] = []
@@ -103,6 +103,7 @@ struct ClusterRenew: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "renew",
     abstract: "Renews the certificates that cluster bootstrap made.",
+    usage: "keelsonctl cluster renew [[--dir] <dir>] [options]",
     discussion: """
       Members and the user root get new certificates and keys, from the same CAs. They replace the \
       old files in <dir>. Copy them to the members' machines. Running members need no restart.
@@ -114,8 +115,8 @@ struct ClusterRenew: AsyncParsableCommand {
   )
   var dir = "cluster"
 
-  @Option(valueName: "days", help: "How many days the new certificates are valid.")
-  var days = 365
+  @Option(unit: .days, help: "How many days the new certificates are valid.")
+  var days: Int = 365
 
   func run() async throws {
     Output.write(try ClusterFolder(dir, days: days).renew())

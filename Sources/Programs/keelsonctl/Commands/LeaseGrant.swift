@@ -6,21 +6,20 @@ struct LeaseGrant: AsyncParsableCommand {
     commandName: "grant",
     abstract: "Grants a lease.",
     usage: "keelsonctl lease grant <ttl>",
-    examples: ["keelsonctl lease grant 60"])
+    examples: ["keelsonctl lease grant 60", "keelsonctl lease grant 1h"])
 
-  @Argument(help: ArgumentHelp("The time to live, in seconds.", valueName: "ttl"))
+  @Argument(help: ArgumentHelp("The time to live: seconds, or a duration.", valueName: "ttl"))
   var words: [String] = []
 
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
     try words.require(count: 1, or: "lease grant command needs TTL argument")
-    let seconds: Int64
-    do throws(Failure) {
-      seconds = try GoSyntax.integer(words[0])
-    } catch {
-      throw Failure.badArguments("bad TTL (\(error.message))")
+    guard let seconds = FlagUnit.seconds.count(parsing: words[0]) else {
+      let value = GoSyntax.quoted(ArgumentText.bytes(words[0]))
+      throw Failure.badArguments("bad TTL (\(value): \(FlagUnit.seconds.expectation))")
     }
+
     let session = try Session(global)
     let response: LeaseGrantResponse
     do throws(KeelsonError) {

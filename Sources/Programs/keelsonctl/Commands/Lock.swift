@@ -18,10 +18,10 @@ struct Lock: AsyncParsableCommand {
       """,
     examples: [
       "keelsonctl lock backup",
-      #"keelsonctl lock backup --ttl 60 -- sh -c 'echo "$ETCD_LOCK_KEY"'"#,
+      #"keelsonctl lock backup --ttl 1m -- sh -c 'echo "$ETCD_LOCK_KEY"'"#,
     ])
 
-  @Option(valueName: "seconds", help: "The TTL of the lock's lease.")
+  @Option(unit: .seconds, help: "The TTL of the lock's lease.")
   var ttl: Int64 = 10
 
   @Argument(

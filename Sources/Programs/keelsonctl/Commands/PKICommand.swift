@@ -26,7 +26,7 @@ struct PKIOptions: ParsableArguments {
     valueName: "name", help: "The name of the files (default: ca, server, peer or client-USER).")
   var out: String?
 
-  @Option(valueName: "days", help: "How many days the certificate is valid.")
+  @Option(unit: .days, help: "How many days the certificate is valid.")
   var days: Int?
 
   @Option(valueName: "name", help: "The subject's organization.")

@@ -19,7 +19,7 @@ struct Register: AsyncParsableCommand {
   @Option(valueName: "name", help: "The name of the instance (default: its lease).")
   var instance: String?
 
-  @Option(valueName: "seconds", help: "The TTL of the registration's lease.")
+  @Option(unit: .seconds, help: "The TTL of the registration's lease.")
   var ttl: Int64 = 10
 
   @Flag(help: "Replace an instance with the same name.")

@@ -13,14 +13,14 @@ struct Export: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "export",
     abstract: "Writes objects to a folder, as clean manifests.",
-    usage: "keelsonctl kube export --out <dir> [options] [<kind> ...]",
+    usage: "keelsonctl kube export [--out] <dir> [options] [<kind> ...]",
     discussion: """
       Each object becomes NAMESPACE/RESOURCE/NAME.yaml, without status and server fields. \
       Cluster-scoped objects go to _cluster, with -A or if you name their kind. Owned objects \
       and runtime state are left out. If an object cannot be read, nothing is written.
       """,
     examples: [
-      "keelsonctl kube export --out shop -n shop --include-secrets",
+      "keelsonctl kube export shop -n shop --include-secrets",
       "keelsonctl kube export --out all -A --exclude 'kube-*'",
       "keelsonctl kube export --out web deployments,services -l app=web",
     ])
@@ -47,16 +47,22 @@ struct Export: AsyncParsableCommand {
   @Flag(help: "Also write Secrets, in clear text.")
   var includeSecrets = false
 
-  @Argument(help: "The kinds (default: every kind).", completion: KubeQuery.kindCompletion)
+  @Argument(
+    help: "The folder, unless --out names it, and the kinds (default: every kind).",
+    completion: KubeQuery.kindCompletion)
   var words: [String] = []
 
   @OptionGroup var source: SourceOptions
   @OptionGroup var manifests: ManifestOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
-  private func folderName() throws(Failure) -> String {
+  private var folderArgument: String? { (out ?? output) == nil ? words.first : nil }
+  var kindArguments: ArraySlice<String> { words.dropFirst(folderArgument == nil ? 0 : 1) }
+
+  func folderName() throws(Failure) -> String {
+    if let folderArgument { return folderArgument }
     guard let name = out ?? output else {
-      throw .badArguments("export command needs a folder: --out")
+      throw .badArguments("export command needs a folder, as its first argument or with --out")
     }
     if let output, out != nil {
       throw .badArguments("export always writes YAML files: leave out -o \(output)")
@@ -97,7 +103,7 @@ struct Export: AsyncParsableCommand {
         if case .partial(let lacking) = completeness {
           report.partialKinds[String(lacking), default: []].append(String(type.qualifiedName))
         }
-      } catch let refusal as SourceFailure where refusal.status == 403 && words.isEmpty {
+      } catch let refusal as SourceFailure where refusal.status == 403 && kindArguments.isEmpty {
         // Even a namespace's admin may not list every kind.
         report.forbiddenKinds.append(String(type.qualifiedName))
         firstRefusal = firstRefusal ?? refusal
@@ -151,13 +157,24 @@ struct Export: AsyncParsableCommand {
   private func types(in source: SourceKinds, _ report: inout ExportReport) throws(Failure)
     -> [ResourceType]
   {
+    // A user who has forgotten the folder must not get every kind in a folder named after one.
+    if let name = folderArgument,
+      let first = name.prefix(while: { $0 != "/" }).split(separator: ",").first,
+      first.first != ".",
+      (try? KubeQuery([String(first)], command: "export", table: source.table)) != nil
+    {
+      throw .badArguments(
+        "export command needs a folder before the kinds; for a folder named \(name), write ./\(name)"
+      )
+    }
+
     var types = source.table.types.filter { $0.isNamespaced || scope.allNamespaces }
-    if words.isEmpty {
+    if kindArguments.isEmpty {
       for group in source.unavailableGroups where !isExcluded(["*.\(group.name)"]) {
         report.fail("*.\(group.name): \(group.reason)")
       }
     } else {
-      let kinds = words.joined(separator: ",")
+      let kinds = kindArguments.joined(separator: ",")
       if kinds.contains("/") { throw .badArguments("export command takes kinds, not names") }
       types = try KubeQuery([kinds], command: "export", table: source.table).requests.map(\.type)
       if types.contains(.secrets), !includeSecrets {

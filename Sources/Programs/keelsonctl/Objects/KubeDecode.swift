@@ -2,11 +2,13 @@ internal import ArgumentParser
 internal import KeelsonDocuments
 internal import KeelsonEncryption
 internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
 internal import KeelsonSerialization
 internal import KeelsonSnapshotInput
 internal import KeelsonSourceClients
+internal import KeelsonStoredObjects
 
 struct KubeDecode: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -49,8 +51,7 @@ struct KubeDecode: AsyncParsableCommand {
   @Flag(help: "All objects whose keys begin with the key.")
   var prefix = false
 
-  @Option(valueName: "revision", help: "Show the state at this revision. 0 means the newest.")
-  var revision: Int64 = 0
+  @OptionGroup var state: MomentOptions
 
   @Argument(help: ArgumentHelp("The key.", valueName: "key"))
   var words: [String] = []
@@ -66,11 +67,11 @@ struct KubeDecode: AsyncParsableCommand {
     guard words.count <= 1 else {
       throw Failure.badArguments("kube decode command takes one key")
     }
-    guard revision >= 0 else { throw Failure.badArguments("--revision must not be negative") }
+    let moment = try moment()
     let keys = try encryption.keys()
     guard let key = words.first.map(ArgumentText.bytes) else {
-      guard snapshot == nil, !prefix, revision == 0 else {
-        throw Failure.badArguments("--snapshot, --prefix and --revision need a key")
+      guard snapshot == nil, !prefix, moment == nil else {
+        throw Failure.badArguments("--snapshot, --prefix, --at and --revision need a key")
       }
       return try show([StoredPair(input: try Input.readAll(), keys)], format, isOne: true)
     }
@@ -78,13 +79,13 @@ struct KubeDecode: AsyncParsableCommand {
     let pairs: [StoredPair]
     if let snapshot {
       pairs = try StoredPair.find(
-        key, isPrefix: prefix, revision: Revision(revision),
+        key, isPrefix: prefix, revision: Revision(state.revision ?? 0),
         in: SnapshotInput(argument: snapshot, .init(skipsHashCheck: skipHashCheck))
       )
     } else {
       let store = KeelsonStore(try Session(global).client, .none)
-      pairs = try await StoredPair.find(
-        key, isPrefix: prefix, revision: Revision(revision), in: store)
+      let revision = try await revision(at: moment, in: store)
+      pairs = try await StoredPair.find(key, isPrefix: prefix, revision: revision, in: store)
     }
     guard !pairs.isEmpty else {
       let place = snapshot.map { "\($0) holds" } ?? "the store holds"
@@ -93,6 +94,24 @@ struct KubeDecode: AsyncParsableCommand {
     }
     let readable = pairs.map { StoredPair(key: $0.key, value: keys.readable($0.value, at: $0.key)) }
     try show(readable, format, isOne: !prefix)
+  }
+
+  /// Returns nil for the newest state, which revision 0 also means, as in etcdctl.
+  private func moment() throws(Failure) -> PastMoment? {
+    if let name = state.backupName {
+      throw .badArguments(
+        "kube decode reads no backup target: run 'keelsonctl backup export --at \(name) FILE',"
+          + " and give that file with --snapshot")
+    }
+    if snapshot != nil, state.at != nil {
+      throw .badArguments("a snapshot has no times: use --revision")
+    }
+    return state.revision == 0 && state.at == nil ? nil : try state.moment()
+  }
+
+  private func revision(at moment: PastMoment?, in store: KeelsonStore) async throws -> Revision {
+    guard case .time? = moment else { return Revision(state.revision ?? 0) }
+    return try await StoreSource.etcd(store, at: moment).revision
   }
 
   private func show(_ pairs: [StoredPair], _ format: Format, isOne: Bool) throws(Failure) {

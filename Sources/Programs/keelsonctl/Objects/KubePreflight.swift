@@ -18,15 +18,14 @@ struct KubePreflight: AsyncParsableCommand {
     commandName: "preflight",
     abstract:
       "Lists what would not work if Keelson served a cluster's API without a kube-apiserver.",
-    usage: "keelsonctl kube preflight [--snapshot <file>] [options]",
+    usage: "keelsonctl kube preflight [<snapshot>] [options]",
     discussion: """
       It reads a cluster's etcd or Keelson, or a snapshot of either, and changes nothing. If it finds \
       a problem, the exit code is 1. Warnings and notes do not change the exit code.
 
       Example:
         keelsonctl --endpoints https://etcd.example.com:2379 kube preflight
-        keelsonctl kube preflight --snapshot etcd.db \\
-          --encryption-provider-config encryption.yaml
+        keelsonctl kube preflight etcd.db --encryption-provider-config keys.yaml
       """)
 
   @Option(
@@ -41,17 +40,12 @@ struct KubePreflight: AsyncParsableCommand {
   @Flag(help: "Accept a file whose hash is wrong.")
   var skipHashCheck = false
 
-  @Argument(help: .hidden)
-  var words: [String] = []
-
   @OptionGroup var encryption: EncryptionOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   private static let reportBytes = 4 << 20
 
   func run() async throws {
-    try words.require(
-      count: 0, or: "kube preflight command takes no arguments; give a file with --snapshot")
     let flagProblems = try apiserverManifest.map(reportFlags) ?? 0
     let keys = try encryption.keys()
     var preflight = Preflight(quotaBytes: ReplicaLimits.quotaBytes)

@@ -56,9 +56,6 @@ enum KubectlHint {
       return
         "'user' manages the users of the etcd API; for the Kubernetes API, use 'keelsonctl kube user'"
     }
-    if words.prefix(2).contains("undo"), arguments.contains(where: { $0.hasPrefix("--at=") }) {
-      return "undo reverses a period: give its start with --since"
-    }
     if words.first == "open" { return "the server opens backups: run 'keelson open'" }
     let isKustomized = arguments.contains {
       $0 == "-k" || $0.hasPrefix("--kustomize") || $0.hasPrefix("-k=")

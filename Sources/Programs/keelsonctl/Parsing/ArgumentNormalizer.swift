@@ -28,6 +28,11 @@ enum ArgumentNormalizer {
     return result + joined[end...]
   }
 
+  /// Returns the long name of a flag, or nil if the argument is not one.
+  static func longName(of argument: String, behind command: String?) -> String? {
+    Flag(argument, behind: command)?.name
+  }
+
   /// Puts the command first, and joins each flag with its value.
   private static func reordered(_ arguments: [String]) throws(Failure) -> [String] {
     var own: [String] = []

@@ -34,6 +34,14 @@ enum CommandTree {
     return isObjectCommand ? words[1] : names.first
   }
 
+  /// Returns the command of a normalized command line, and the words that name it.
+  static func selection(in arguments: [String]) -> (
+    command: any ParsableCommand.Type, path: [String]
+  ) {
+    let end = walk(arguments.prefix { $0 != "--" }.filter { !$0.hasPrefix("-") })
+    return (end.command, end.path.split(separator: " ").dropFirst().map(String.init))
+  }
+
   /// Returns the first unknown subcommand, starting at the root.
   static func unknownSubcommand(among words: some Sequence<String>) -> UnknownCommand? {
     let end = walk(words)

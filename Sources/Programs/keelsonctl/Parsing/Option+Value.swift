@@ -25,6 +25,13 @@ extension Option {
       completion: completion)
   }
 
+  /// A duration without a default, for which a plain number has a unit.
+  init(unit: FlagUnit, help: String) where Value == Int? {
+    self.init(
+      parsing: .unconditional, help: ArgumentHelp(help, valueName: unit.rawValue),
+      transform: { (text: String) throws -> Int in try unit.parsed(text) })
+  }
+
   /// An option that can be repeated.
   init<Element: ExpressibleByArgument>(
     wrappedValue: [Element], name: NameSpecification = .long, valueName: String, help: String,
@@ -33,5 +40,22 @@ extension Option {
     self.init(
       wrappedValue: wrappedValue, name: name, parsing: .unconditionalSingleValue,
       help: ArgumentHelp(help, valueName: valueName), completion: completion)
+  }
+}
+
+extension Option where Value: FixedWidthInteger & Sendable {
+  /// A duration for which a plain number has a unit.
+  init(wrappedValue: Value, unit: FlagUnit, help: String) {
+    self.init(
+      wrappedValue: wrappedValue, parsing: .unconditional,
+      help: ArgumentHelp("\(help) (default: \(wrappedValue))", valueName: unit.rawValue),
+      transform: { Value(try unit.parsed($0)) })
+  }
+}
+
+extension FlagUnit {
+  fileprivate func parsed(_ text: String) throws -> Int {
+    guard let count = count(parsing: text) else { throw ValidationError(expectation) }
+    return Int(count)
   }
 }

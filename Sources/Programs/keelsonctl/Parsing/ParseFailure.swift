@@ -5,10 +5,14 @@ internal import ArgumentParser
 /// The parser only exposes its errors as strings. A test pins the phrases that are matched here.
 enum ParseFailure {
   /// Returns the error lines for an ArgumentParser message, which must not include the usage text.
-  static func lines(for message: String, arguments: [String]) -> [String] {
+  /// - Parameter typed: the arguments before they were normalized and translated.
+  static func lines(for message: String, arguments: [String], typed: [String] = []) -> [String] {
     if let flag = quoted(in: message, after: "Unknown option ") {
       if flag.hasPrefix("--") {
-        return ["unknown flag: " + (flag.split(separator: "=").first.map(String.init) ?? flag)]
+        let name = String(flag.dropFirst(2).prefix { $0 != "=" })
+        let hint = MomentHint.text(for: name, in: arguments)
+        return ["unknown flag: " + spelling(of: name, in: arguments, typed: typed)]
+          + (hint.map { [$0] } ?? [])
       }
       return ["unknown shorthand flag: '\(flag.dropFirst().first ?? "-")' in \(flag)"]
     }
@@ -25,9 +29,10 @@ enum ParseFailure {
       let flag = quoted(in: message, after: "is invalid for ")
     {
       let name = flag.split(separator: " ").first.map(String.init) ?? flag
+      let unit = FlagUnit.allCases.first { flag.hasSuffix("<\($0.rawValue)>") }
       return [
         "invalid argument \"\(value)\" for \"\(name)\" flag: "
-          + "an integer is expected"
+          + (unit?.expectation ?? "an integer is expected")
       ]
     }
     let firstLine = message.split(separator: "\n").first.map(String.init) ?? message
@@ -44,6 +49,18 @@ enum ParseFailure {
       lines += ["", "Did you mean this?"] + suggestions.map { "\t" + $0 } + [""]
     }
     return lines + ["Run '\(unknownSubcommand.parent) --help' for usage."]
+  }
+
+  /// Returns a flag as the user wrote it, which may be a short or a released spelling.
+  private static func spelling(of name: String, in arguments: [String], typed: [String]) -> String {
+    let words = arguments.filter { !$0.hasPrefix("-") }
+    for argument in typed.prefix(while: { $0 != "--" }) {
+      guard let long = ArgumentNormalizer.longName(of: argument, behind: words.first),
+        ReleasedSpellings.name(of: long, in: words) == name
+      else { continue }
+      return argument.hasPrefix("--") ? "--" + long : String(argument.prefix(2))
+    }
+    return "--" + name
   }
 
   private static func unknownCommand(_ word: String, _ arguments: [String]) -> [String] {

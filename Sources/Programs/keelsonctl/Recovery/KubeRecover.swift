@@ -73,15 +73,8 @@ struct KubeRecover: AsyncParsableCommand {
     request.isForced = force
     request.showsContents = diff
 
-    var archive = source.archive
-    if let name = source.state.backupName, archive.target != nil {
-      let plan = try archive.open().plan(
-        to: RestorePoint(request.moment), in: archive.timelineID(), from: name)
-      archive.timeline = "\(plan.base.timeline)"
-    }
-
     let run = RecoveryRun(
-      server: source.server, archive: archive, snapshot: source.snapshot,
+      server: source.server, archive: try source.archiveOfBackup(), snapshot: source.snapshot,
       fromBackups: fromBackups, skipKeyCheck: skipKeyCheck, dryRun: dryRun, yes: yes, global: global
     )
     try await run.run(request, selecting: selecting)

@@ -18,6 +18,9 @@ struct KubeUndo: AsyncParsableCommand {
       ones change back, and created ones are deleted. What Kubernetes has deleted with an object \
       returns with it. Status, Events, Leases and the pods of controllers are left alone.
 
+      The period starts at --since, or after the state that --at or --revision names. With \
+      --snapshot, it starts at the snapshot's end by default.
+
       The command shows its plan, asks, and writes without admission. It leaves an object that \
       others have changed since, marks it with !, and exits with 1.
 
@@ -34,9 +37,6 @@ struct KubeUndo: AsyncParsableCommand {
     valueName: "time",
     help: "The start of the period: this long ago (15m), or a time (10:02, 2026-01-31T12:00:00Z).")
   var since: String?
-
-  @Option(valueName: "revision", help: "Start the period after this revision instead.")
-  var revision: Int64?
 
   @Option(valueName: "time", help: "The end of the period (default: now).")
   var until: String?
@@ -69,13 +69,7 @@ struct KubeUndo: AsyncParsableCommand {
   @Flag(help: "Through the Kubernetes API: read the members' backup target.")
   var fromBackups = false
 
-  @Option(
-    valueName: "file", help: "Read a snapshot. Without --revision, the period starts at its end.",
-    completion: .file())
-  var snapshot: String?
-
-  @OptionGroup var archive: ArchiveOptions
-  @OptionGroup var server: ServerOptions
+  @OptionGroup var source: SourceOptions
 
   @Flag(help: "Also undo the objects that others have changed since, and lose those changes.")
   var overwrite = false
@@ -117,36 +111,38 @@ struct KubeUndo: AsyncParsableCommand {
     var request = RecoveryRequest()
     request.undo = undo
     request.moment =
-      try since.map(PastMoment.init(since:)) ?? revision.map { .revision(Revision($0)) }
+      try since.map(PastMoment.init(since:)) ?? source.moment(inOwnBackups: fromBackups)
     request.labelSelector = selector.map(ByteString.init)
     request.overwrites = overwrite
     request.isForced = force
     request.showsContents = diff
 
     let run = RecoveryRun(
-      server: server, archive: archive, snapshot: snapshot, fromBackups: fromBackups,
+      server: source.server, archive: try source.archiveOfBackup(), snapshot: source.snapshot,
+      fromBackups: fromBackups,
       skipKeyCheck: skipKeyCheck, dryRun: dryRun, yes: yes, global: global)
     try await run.run(request, selecting: selecting)
   }
 
   private func checkFlags() throws(Failure) {
     let alternatives = [
-      (since != nil && revision != nil, "--since and --revision"),
+      (since != nil && source.state.at != nil, "--since and --at"),
+      (since != nil && source.state.revision != nil, "--since and --revision"),
       (until != nil && untilRevision != nil, "--until and --until-revision"),
-      (snapshot != nil && archive.target != nil, "--snapshot and --backup-target"),
+      (source.snapshot != nil && source.archive.target != nil, "--snapshot and --backup-target"),
       (namespace != nil && allNamespaces, "--namespace and --all-namespaces"),
     ]
     if let (_, flags) = alternatives.first(where: \.0) {
       throw .badArguments("\(flags) exclude each other")
     }
 
-    if since == nil, revision == nil, snapshot == nil {
+    if since == nil, source.state.at == nil, source.state.revision == nil, source.snapshot == nil {
       throw .badArguments("kube undo command needs the start of a period, such as --since 15m")
     }
-    if snapshot != nil, since != nil || until != nil {
+    if source.snapshot != nil, since != nil || until != nil {
       throw .badArguments("a snapshot has no times: use --revision and --until-revision")
     }
-    if min(revision ?? 1, untilRevision ?? 1) < 1 { throw .badArguments("revisions begin at 1") }
+    if untilRevision ?? 1 < 1 { throw .badArguments("--until-revision begins at 1") }
     if let namespace, let complaint = NamespaceName.errorMessage(ByteString(namespace)) {
       throw .badArguments("--namespace \(complaint)")
     }

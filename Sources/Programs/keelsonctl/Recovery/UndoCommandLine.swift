@@ -46,7 +46,7 @@ struct UndoCommandLine: CustomStringConvertible {
     let isOpen = flags.isDisjoint(with: ["until", "until-revision"])
     let needsTime = isOpen && !flags.isDisjoint(with: ["backup-target", "from-backups"])
 
-    let periodFlags: Set<String?> = ["since", "revision", "until", "until-revision"]
+    let periodFlags: Set<String?> = ["since", "at", "revision", "until", "until-revision"]
     words = Self.program + arguments.filter { !periodFlags.contains($0.flag) }.map(\.text)
     words.append("--revision=\(period.start)")
     words.append(needsTime ? "--until=\(now.parameter)" : "--until-revision=\(period.end)")

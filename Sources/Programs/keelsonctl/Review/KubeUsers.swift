@@ -15,7 +15,7 @@ struct KubeUsers: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "users",
     abstract: "Lists the issued certificates, with their groups, expiry and revocation.",
-    usage: "keelsonctl kube users [options]",
+    usage: "keelsonctl kube users [<file> ...] [options]",
     discussion: """
       It lists the certificates of 'kube user' and of CertificateSigningRequests. The ID is the \
       credential-id in the audit log. If authentication is enabled, only root can read the records.

@@ -45,6 +45,17 @@ struct SourceOptions: ParsableArguments {
     return moment
   }
 
+  /// Returns the flags of the backup target, with the timeline of the backup that `--at` names.
+  func archiveOfBackup() throws -> ArchiveOptions {
+    guard let name = state.backupName, archive.target != nil else { return archive }
+    let plan = try archive.open().plan(
+      to: RestorePoint(state.moment()), in: archive.timelineID(), from: name)
+
+    var archive = archive
+    archive.timeline = "\(plan.base.timeline)"
+    return archive
+  }
+
   /// Throws if the flags name more than one source.
   func checkChoice(_ manifests: ManifestOptions?) throws {
     let given = [

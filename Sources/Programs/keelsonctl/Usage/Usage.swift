@@ -15,7 +15,7 @@ struct Usage: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "usage",
     abstract: "Shows which resources, namespaces and key prefixes take the most space.",
-    usage: "keelsonctl kube usage [options]",
+    usage: "keelsonctl kube usage [<snapshot>] [options]",
     discussion: """
       Sizes are those of the current values, as the quota counts them. Groups overlap: a resource, \
       a namespace, and the resource in that namespace each have a row. History is the size of \
