@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import KeelsonArchive
 internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
 internal import KeelsonMember
 internal import KeelsonPrimitives
 
@@ -32,11 +33,28 @@ struct BackupRestore: AsyncParsableCommand {
   func run() async throws {
     var source = source
     do {
+      try checkTargetIsClear()
       source.archive = try await source.archive.completed(by: global)
     } catch {
       try member.markingFailure { throw error }
     }
     try member.markingFailure { try restore(from: source) }
+  }
+
+  /// Throws if a flag names a server while only the member's settings name a target. That server
+  /// may be another store, with other backups.
+  private func checkTargetIsClear() throws(Failure) {
+    let connection = global.connection
+    guard connection.endpoints != nil || connection.discoverySrv != nil,
+      source.archive.target == nil,
+      Subprocess.environment["KEELSON_BACKUP_TARGET", default: ""].isEmpty,
+      MemberSettings.variables["KEELSON_BACKUP_TARGET"]?.isEmpty == false
+    else { return }
+
+    let flag: String = connection.endpoints == nil ? "--discovery-srv" : "--endpoints"
+    throw .badArguments(
+      "\(flag) names a server, but \(member.directory) belongs to this machine's member: give"
+        + " --backup-target, or leave out \(flag) to restore from the member's own target")
   }
 
   private func restore(from source: RestorePointOptions) throws {

@@ -52,7 +52,7 @@ struct KubeUser: AsyncParsableCommand {
   )
   var server: String?
 
-  @Option(valueName: "days", help: "How many days the certificate is valid (default: 365).")
+  @Option(unit: .days, help: "How many days the certificate is valid (default: 365).")
   var days: Int?
 
   @Option(
@@ -86,6 +86,12 @@ struct KubeUser: AsyncParsableCommand {
       Self.say("Kept \(file.path), which already works for \(name)")
     } else {
       session = try await issue(request, into: file, by: enrollment, isBound: binding != nil)
+    }
+
+    if group.contains("system:masters") {
+      Self.say(
+        "Warning: the group system:masters bypasses RBAC, so \(name) can do everything until the"
+          + " certificate expires or is revoked. A binding to cluster-admin is easier to take back")
     }
 
     if let plan {

@@ -60,6 +60,23 @@ class MemberMachine(Commands):
         # A copy gets nothing of the member's.
         self.assertIn("--backup-target is needed", self.command("keelsonctl backup restore --data-dir copy", code=128).stderr)
 
+    def test_a_restore_does_not_choose_between_a_named_server_and_the_members_target(self):
+        restore = f"keelsonctl --endpoints {self.closed_endpoint} backup restore --data-dir restored"
+        self.assertIn("give --backup-target, or leave out --endpoints", self.command(restore, code=128).stderr)
+        self.command(f"{restore} --backup-target {self.target}")
+
+    def test_a_user_who_cannot_read_the_members_key_adds_no_plain_backup(self):
+        # With no earlier backup in the target, only the settings show that the member encrypts.
+        (self.folder / "empty").mkdir()
+        self.settings.write_text(self.settings.read_text().replace(self.target, f"file://{self.folder}/empty"))
+        self.key.chmod(0)
+        without_privileges = "setpriv --bounding-set=-dac_override,-dac_read_search" if os.geteuid() == 0 else ""
+
+        refused = self.command(f"{without_privileges} keelsonctl backup create", code=128).stderr
+        self.assertIn(f"Not using {self.key}, which you cannot read", refused)
+        self.assertIn("give --backup-key-file, or --allow-unencrypted", refused)
+        self.assertEqual(os.listdir(self.folder / "empty"), [])
+
     def test_a_target_that_the_member_names_must_have_its_backups(self):
         self.environment["KEELSONCTL_ENDPOINTS"] = self.member.endpoint
         self.command(f"keelsonctl backup restore --backup-key-file {self.key} --data-dir copy")
