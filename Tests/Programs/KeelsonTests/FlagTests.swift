@@ -258,6 +258,17 @@ struct FlagTests {
     #expect(listeners[2].isSecure && listeners[2].isPlain && !listeners[0].isSecure)
   }
 
+  @Test("localhost listens on 127.0.0.1, whichever address the resolver prefers")
+  func localhost() throws {
+    let urls = try ["localhost", "127.0.0.1", "[::1]"].map {
+      try ListenURL("http://\($0):2379", flag: "listen-client-urls")
+    }
+    #expect(
+      ListenerGroup.all(urls).map(\.address) == [
+        .tcp(host: "127.0.0.1", port: 2379), .tcp(host: "::1", port: 2379),
+      ])
+  }
+
   private func settings(_ arguments: [String]) throws -> ServerSettings {
     try ServerSettings(FlagValues(arguments, environment: [:]))
   }

@@ -34,6 +34,12 @@ struct ListenURL: Hashable, Sendable {
     return "\(isSecure ? "https" : "http")://localhost:\(port)"
   }
 
+  /// The address to bind. The resolver often prefers IPv6 for `localhost`, but clients connect to 127.0.0.1 by default.
+  fileprivate var bound: ListenAddress {
+    guard case .tcp("localhost", let port) = address else { return address }
+    return .tcp(host: "127.0.0.1", port: port)
+  }
+
   fileprivate var isWildcard: Bool {
     guard case .tcp(let host, _) = address else { return false }
     return host == "0.0.0.0" || host == "::"
@@ -62,10 +68,10 @@ struct ListenerGroup: Sendable {
   static func all(_ urls: [ListenURL]) -> [ListenerGroup] {
     var listeners: [ListenerGroup] = []
     for url in urls {
-      if let place = listeners.firstIndex(where: { $0.address == url.address }) {
+      if let place = listeners.firstIndex(where: { $0.address == url.bound }) {
         listeners[place].urls.append(url)
       } else {
-        listeners.append(ListenerGroup(address: url.address, urls: [url]))
+        listeners.append(ListenerGroup(address: url.bound, urls: [url]))
       }
     }
     return listeners.filter { !$0.urls[0].isWildcard }
