@@ -33,6 +33,8 @@ parse() {
   done
   [ -n "$url" ] || usage
   prefix=${prefix:-$HOME/.local}
+  # The links are absolute, because the folder that holds them may itself be a link.
+  case $prefix in /*) ;; *) prefix=$PWD/$prefix ;; esac
   if [ -d "$url" ]; then url=file://$(cd "$url" && pwd | sed 's/%/%25/g; s/ /%20/g; s/#/%23/g; s/?/%3F/g'); fi
 }
 
@@ -43,7 +45,7 @@ check_machine() {
     aarch64) architecture=arm64 ;;
     *) fail "there are no releases for $(uname -m)" ;;
   esac
-  for tool in curl tar gzip sha256sum; do
+  for tool in curl tar gzip sha256sum realpath; do
     command -v $tool > /dev/null || fail "$tool is missing"
   done
 }
@@ -65,7 +67,7 @@ check_links() {
   for program in $programs; do
     link=$prefix/bin/$program
     if [ -e "$link" ] || [ -L "$link" ]; then
-      [ "$(readlink "$link")" = "../opt/keelson/bin/$program" ] ||
+      [ "$(realpath -m "$link")" = "$(realpath -m "$prefix/opt/keelson/bin/$program")" ] ||
         fail "$link is from another installation: remove it, or give another --prefix"
     fi
   done
@@ -116,7 +118,7 @@ check_folder() {
 replace() {
   if [ -e "$prefix/opt/keelson" ]; then mv "$prefix/opt/keelson" "$work/old"; fi
   mv "$work/new" "$prefix/opt/keelson"
-  for program in $programs; do ln -sfn "../opt/keelson/bin/$program" "$prefix/bin/$program"; done
+  for program in $programs; do ln -sfn "$prefix/opt/keelson/bin/$program" "$prefix/bin/$program"; done
 }
 
 main() {

@@ -78,6 +78,15 @@ class Installer(ReleaseCase):
         self.install("served", "--prefix", "my tools")
         self.assertEqual(self.command("", "my tools/bin/keelson").stdout, "1.1.0\n")
 
+    def test_the_folder_for_programs_may_be_a_link(self):
+        for folder in ".local", "dotfiles/programs":
+            (self.folder / folder).mkdir(parents=True)
+        (self.folder / ".local/bin").symlink_to(self.folder / "dotfiles/programs")
+        for version in "1.0.0", "1.1.0":
+            self.publish(version)
+            self.install(self.url)
+            self.assertEqual(self.installed(), version)
+
     def test_a_failure_names_its_cause_and_keeps_the_installed_release(self):
         def refused(message, *words):
             self.assertIn(message, self.install(*words or [self.url], code=1).stderr)
