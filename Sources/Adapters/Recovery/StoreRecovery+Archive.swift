@@ -106,7 +106,8 @@ extension StoreRecovery {
       let stop = try archive.moment(of: plan.stopping(at: .revision(revision)))
       findings.moment = (min(revision, stop.revision), stop.time)
     }
-    func addUndeletedObjects(of plan: RestorePlan) async throws {
+    // Swift 6.2 does not infer this isolation for a local function.
+    nonisolated(nonsending) func addUndeletedObjects(of plan: RestorePlan) async throws {
       let notes = try await search.addUndeletedObjects(in: states(plan))
       findings.warnings += notes
       if !notes.isEmpty { try noteMoment(in: plan) }

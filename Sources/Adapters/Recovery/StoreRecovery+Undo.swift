@@ -72,7 +72,10 @@ extension StoreRecovery {
   }
 
   private func periodInStore(until: PastMoment?) async throws -> Period {
-    func revision(at moment: PastMoment, flag: String) async throws -> Revision {
+    // Swift 6.2 does not infer this isolation for a local function.
+    nonisolated(nonsending) func revision(at moment: PastMoment, flag: String) async throws
+      -> Revision
+    {
       // The store may be younger than the period.
       if case .time = moment, try await history.revision(at: moment) == nil,
         let first = try await history.revision(at: .revision(Revision(1)))

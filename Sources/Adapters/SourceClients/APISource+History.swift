@@ -56,7 +56,7 @@ extension APISource {
   package func changes(_ selection: HistoryQuery, _ body: (StoreChange) -> Bool) async throws
     -> HistoryGaps
   {
-    let query =
+    let query: Parameters =
       historyQuery(selection.type, in: selection.namespace) + [
         ("user", selection.author ?? ""), selection.sinceParameter, selection.untilParameter,
         ("controllers", selection.omitsControllers ? "count" : "mark"),

@@ -107,7 +107,8 @@ package final class APISource: ObjectSource {
       }
       apiVersion = served
     }
-    func pass(_ item: Value) async throws {
+    // Swift 6.2 does not infer this isolation for a local function.
+    nonisolated(nonsending) func pass(_ item: Value) async throws {
       let name = item.string("metadata", "name")
       guard selection.name == nil || selection.name == name else { return }
       // The items of a built-in kind's list lack `apiVersion` and `kind`.

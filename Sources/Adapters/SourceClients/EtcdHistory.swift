@@ -23,7 +23,8 @@ package struct EtcdHistory: RecordHistory {
     -> Revision
   {
     var compacted = Revision.zero
-    func pass(_ record: KeyValue, isCompacted: Bool = false) async throws {
+    // Swift 6.2 does not infer this isolation for a local function.
+    nonisolated(nonsending) func pass(_ record: KeyValue, isCompacted: Bool = false) async throws {
       // Each lookup is a request, and a prefix can have very many old objects and Lease updates.
       let isRoutine = ResourceTable.kubernetes.type(ofKey: record.key).map(ObjectChange.isRoutine)
       let looksUp = keys.contains(record.key) || !isCompacted && isRoutine != true
@@ -95,7 +96,7 @@ package struct EtcdHistory: RecordHistory {
   }
 
   package func revision(at moment: PastMoment) async throws -> Revision? {
-    do {
+    do throws(KeelsonError) {
       let revision: Revision? =
         switch moment {
         case .revision(let revision): revision
@@ -104,13 +105,14 @@ package struct EtcdHistory: RecordHistory {
       guard let revision else { return nil }
       do throws(KeelsonError) {
         _ = try await client.get(store.stored(Bytes(ResourceType.root.utf8)), revision: revision)
-      } catch  where error.code == .permissionDenied {
+      } catch {
         // The user may read only some objects, and learns about a compaction there.
+        guard error.code == .permissionDenied else { throw error }
       }
       return revision
-    } catch  where error.code == .compacted {
-      return nil
-    } catch  where error.code == .unimplemented {
+    } catch {
+      if error.code == .compacted { return nil }
+      guard error.code == .unimplemented else { throw error }
       throw SourceFailure("--at: the server does not record times; use --revision")
     }
   }

@@ -13,10 +13,11 @@ extension ObjectSource {
   ) async throws -> [StoredRecord] {
     let table = try await kinds().table
     var objects: [Bytes: Value] = [:]
+    // Swift 6.2 does not infer this isolation for a local function.
     @discardableResult
-    func read(_ type: ResourceType, if isNeeded: (Value) -> Bool = { _ in true }) async throws
-      -> [Value]
-    {
+    nonisolated(nonsending) func read(
+      _ type: ResourceType, if isNeeded: (Value) -> Bool = { _ in true }
+    ) async throws -> [Value] {
       var found: [Value] = []
       try await list(ObjectSelection(type, in: nil)) { object in
         guard var value = object.value, isNeeded(value) else { return }

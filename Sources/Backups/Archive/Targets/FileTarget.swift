@@ -92,7 +92,10 @@ public struct FileTarget: BackupTarget {
   }
 
   private func names(in directory: String) throws -> [String] {
-    do throws(FileError) { return try files.list("\(root)/\(directory)") } catch .notFound {
+    do {
+      return try files.list("\(root)/\(directory)")
+    } catch {
+      guard case .notFound = error else { throw error }
       try checkRoot()
       return []
     }

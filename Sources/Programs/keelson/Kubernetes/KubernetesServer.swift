@@ -122,7 +122,10 @@ final class KubernetesServer: Sendable {
     let supervisor = ControllerSupervisor(
       member: member, server: self, health: health, logger: logger)
     Task { try await supervisor.run() }
-    func wait(for cause: String, _ level: MemberNotice.Level, _ error: any Error) async {
+    // Swift 6.2 does not infer this isolation for a local function.
+    nonisolated(nonsending) func wait(
+      for cause: String, _ level: MemberNotice.Level, _ error: any Error
+    ) async {
       health.report([Self.waiting(for: cause, level, "\(error)")], from: .kubernetes)
       if !isDelayed { completion() }
       isDelayed = true

@@ -46,7 +46,8 @@ struct KubeDescribe: AsyncParsableCommand {
       throw Failure.badArguments("names cannot be combined with --all-namespaces")
     }
     var count = 0
-    func describe(_ object: StoredObject) async throws {
+    // Swift 6.2 does not infer this isolation for a local function.
+    nonisolated(nonsending) func describe(_ object: StoredObject) async throws {
       let events = showEvents ? try await source.events(about: object) : []
       var description = ObjectDescription(now: WallClock.seconds)
       Output.write((count > 0 ? "\n\n" : "") + description.describe(object, events: events))

@@ -51,7 +51,7 @@ enum ArgumentNormalizer {
         throw .badArguments("bad number of arguments (found separator --, but no commands)")
       }
       if argument == "--" {
-        return CommandTree.commandFirst(own) + globals + arguments[(position - 1)...]
+        return CommandTree.commandFirst(own) + globals + Array(arguments[(position - 1)...])
       }
       guard var flag = Flag(argument, behind: command) else {
         own.append(argument)

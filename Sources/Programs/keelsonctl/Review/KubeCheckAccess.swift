@@ -118,7 +118,8 @@ struct KubeCheckAccess: AsyncParsableCommand {
   {
     // A mistake in a file that no cluster applies says nothing about access.
     var invalidFiles = Set(repository.errors.map(\.file))
-    func findings(in group: [Int]) async throws -> Findings {
+    // Swift 6.2 does not infer this isolation for a local function.
+    nonisolated(nonsending) func findings(in group: [Int]) async throws -> Findings {
       let files = group.flatMap { repository.input(of: clusters[$0]) }
       let source = try await ManifestOptions.source(holding: files, of: repository, in: namespace) {
         guard repository.unappliedFiles.contains($0.file) else { return false }

@@ -46,7 +46,8 @@ extension ReviewTarget {
           add(IssuedCertificate(stored: $0.value))
         }
       } catch { throw Failure(.error, "the records of certificates cannot be read: \(error)") }
-      func read(_ what: String, at key: Bytes) async -> Bytes? {
+      // Swift 6.2 does not infer this isolation for a local function.
+      nonisolated(nonsending) func read(_ what: String, at key: Bytes) async -> Bytes? {
         do throws(StoreFailure) {
           let value = try await source.store.record(key, revision: source.revision)?.value
           guard let value, EncryptionKeys.isEncrypted(value.span) else { return value }
