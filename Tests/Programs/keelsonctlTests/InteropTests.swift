@@ -133,7 +133,10 @@ struct InteropTests {
       theirs.errors = theirs.errors.split(separator: "\n").first.map { $0 + "\n" } ?? ""
       // keelsonctl words the number errors of Go's libraries differently.
       theirs.errors.replace(/strconv\.ParseInt: parsing ("[^"]*"): invalid syntax/) {
-        "\($0.1) is not an integer"
+        // A TTL may also be a duration, so its error names both forms.
+        arguments.starts(with: ["lease", "grant"])
+          ? "\($0.1): a whole number of seconds is expected, such as 90, 90s or 5m"
+          : "\($0.1) is not an integer"
       }
       #expect(Self.keelsonctl(arguments, etcd) == theirs, "\(arguments.joined(separator: " "))")
     }
