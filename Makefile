@@ -16,26 +16,29 @@ CHECK_FLAGS := --scratch-path $(CHECK) --disable-index-store -Xswiftc -use-ld=ll
 # Package.swift exempts a few modules from it. Only this build and debug builds contain the faults that tests plant.
 # One object file for each module avoids compiling shared helper functions for every source file. SwiftPM starts
 # modules by name, so without a spare job the longest chain of them would run last, and alone.
-QUICK_SWIFT := KEELSON_QUICK_BUILD=1 $(SWIFT)
-QUICK_BUILD := $(QUICK_SWIFT) build -c release --scratch-path $(QUICK) --disable-index-store -debug-info-format none \
+QUICK_BUILD := KEELSON_QUICK_BUILD=1 $(SWIFT_BUILD) -c release --scratch-path $(QUICK) --disable-index-store -debug-info-format none \
   -Xswiftc -Onone -Xswiftc -no-emit-module-separately-wmo -Xswiftc -use-ld=lld -Xswiftc -enable-testing -Xswiftc -DPLANTED_BUGS \
   $(foreach flag,-enable-single-module-llvm-emission -disable-llvm-verify,-Xswiftc -Xfrontend -Xswiftc $(flag)) \
   -Xcxx -O0 $(call PRECOMPILED,$(QUICK)) --jobs $(shell expr $$(nproc) + 1)
 # Linking Swift's libraries statically saves about 5 % of the CPU time of a request.
-RELEASE_FLAGS := -c release --scratch-path $(RELEASE) --static-swift-stdlib \
+# The linker's flags make the programs an eighth smaller. Backtraces do not use the symbols that they leave out.
+RELEASE_FLAGS := -c release --scratch-path $(RELEASE) --static-swift-stdlib -Xlinker --no-export-dynamic -Xlinker --icf=safe \
   -Xswiftc -gline-tables-only -Xcxx -gline-tables-only -Xcc -I$(CURDIR)/$(RELEASE)/include $(call PRECOMPILED,$(RELEASE))
 # Not empty if no source has changed since the start of the last complete `make build`.
-RELEASE_IS_CURRENT = $(shell [ -e $(RELEASE)/built ] && [ -z "$$(find Makefile Package.* Sources web -newer $(RELEASE)/built -print -quit)" ] && echo yes)
+RELEASE_IS_CURRENT = $(shell [ -e $(RELEASE)/built ] && [ -z "$$(find Makefile Package.* scripts/dependency-versions Sources web -newer $(RELEASE)/built -print -quit)" ] && echo yes)
 unexport KEELSON_PROGRAMS
 RUN_TESTS := scripts/run-tests $(QUICK)/release
 WITH_RELEASE := KEELSON_PROGRAMS=$(abspath $(RELEASE))/release
+# Like the files of `make release`, but compressed less, and also from a checkout with changes. Only root can build and test them.
+TRIAL := $(RELEASE)/trial
+WITH_TRIAL := KEELSON_TEST_FILES=$(if $(filter 0,$(shell id -u)),$(abspath $(TRIAL)))
 # Where `make install` puts things; DESTDIR goes in front.
 PREFIX ?= $(or $(prefix),/usr/local)
 SYSCONFDIR ?= $(or $(sysconfdir),$(if $(filter /usr /usr/local,$(PREFIX)),/etc,$(PREFIX)/etc))
 INSTALL := PREFIX='$(PREFIX)' SYSCONFDIR='$(SYSCONFDIR)' DESTDIR='$(DESTDIR)' scripts/install-programs
 
-.PHONY: help run quick-headers quick-build build install uninstall package release release-check check test test-release test-long test-build release-test-build lint \
-  library-docs fuzz bench bench-quick bench-build check-instructions differential simulate torture clean
+.PHONY: help run quick-headers quick-build build install uninstall package release release-check check test test-release test-published \
+  test-long test-build release-test-build trial lint library-docs fuzz bench bench-quick bench-build check-instructions differential simulate torture clean
 # Each step uses all processors, and several install packages.
 .NOTPARALLEL:
 
@@ -49,6 +52,7 @@ help:
 	@echo "make check FILTER=…   build in debug, and run the tests that match a regular expression"
 	@echo "make test             lint, and test every feature; FILTER selects some tests"
 	@echo "make test-release     test the release programs: a real node, packages, a browser, soaks, instruction counts"
+	@echo "make test-published   run both kinds of tests on the files that \`make release\` has written"
 	@echo "make test-long        run the tests as long campaigns, with a fresh seed or SEED; FILTER selects some"
 	@echo "make differential     compare CASES ($(CASES)) generated objects with a kube-apiserver, with a fresh seed or SEED"
 	@echo "make lint             check the formatting of Swift, and lint and type check Python"
@@ -65,6 +69,7 @@ help:
 # Primitives comes first, or its C part, and with it nearly all our modules, would wait for BoringSSL.
 build:
 	@scripts/install-host-packages
+	@scripts/pin-dependencies $(RELEASE)
 	@scripts/precompile-headers $(RELEASE) -O2
 	@scripts/write-commit $(RELEASE)
 	@rm -f $(RELEASE)/built; touch $(RELEASE)/building
@@ -75,7 +80,7 @@ build:
 quick-headers:
 	@scripts/install-host-packages
 	@[ -x $(QUICK)/release/keelson ] || echo "The first build takes several minutes on two processors. Later runs start in seconds."
-	@$(QUICK_SWIFT) package resolve --scratch-path $(QUICK)
+	@KEELSON_QUICK_BUILD=1 scripts/pin-dependencies $(QUICK)
 	@scripts/precompile-headers $(QUICK) -O0 $(QUICK)/checkouts/swift-nio-ssl/Sources/CNIOBoringSSL
 
 quick-build: quick-headers
@@ -96,7 +101,7 @@ release: release-check build
 	@scripts/release $(RELEASE)/release $(RELEASE)/publish
 
 release-check:
-	@scripts/install-host-packages
+	@scripts/install-host-packages $(if $(DOCKER),,--image)
 	@scripts/check-release
 
 run: $(if $(RELEASE_IS_CURRENT),,quick-build)
@@ -114,15 +119,26 @@ test: $(if $(FILTER),,lint) test-build
 	@$(if $(RELEASE_IS_CURRENT),$(WITH_RELEASE)) KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier quick
 
 # The instruction counts hardly depend on load, so they use the time in which the tests wait.
-test-release: release-test-build
+test-release: trial
 	@{ [ -n "$$FILTER" ] || exec scripts/check-instructions $(RELEASE)/release $(QUICK)/release/keelson-bench; } & counts=$$!; \
 	  trap 'kill $$counts 2> /dev/null; exit 130' INT TERM; \
-	  $(WITH_RELEASE) KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier release; status=$$?; \
+	  $(WITH_RELEASE) $(WITH_TRIAL) KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier release; status=$$?; \
 	  wait $$counts || { echo "FAILED: the instruction counts; repeat them with: make check-instructions"; exit 1; }; exit $$status
 
-test-long: release-test-build
+# The programs are the tarball's.
+test-published: test-build
+	@[ -e $(RELEASE)/publish/SHA256SUMS ] || { echo "there are no files to test: run \`make release\` first" >&2; exit 1; }
+	@scripts/install-host-packages --release-tests
+	@rm -rf $(RELEASE)/unpacked; mkdir $(RELEASE)/unpacked
+	@tar -xzf $(RELEASE)/publish/keelson-*-linux-$$(dpkg --print-architecture).tar.gz -C $(RELEASE)/unpacked --strip-components=1
+	@status=0; for tier in quick release; do \
+	  KEELSON_PROGRAMS=$(abspath $(RELEASE))/unpacked/bin KEELSON_TEST_FILES=$(abspath $(RELEASE))/publish \
+	    KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "" --tier $$tier || status=1; \
+	  done; exit $$status
+
+test-long: trial
 	@seed=$(or $(SEED),$$(date +%s)); \
-	  $(WITH_RELEASE) KEELSON_TEST_SEED=$$seed KEELSON_TEST_LONG=1 KEELSON_PREVIOUS=$(abspath $(PREVIOUS)) $(RUN_TESTS) "$$FILTER"; status=$$?; \
+	  $(WITH_RELEASE) $(WITH_TRIAL) KEELSON_TEST_SEED=$$seed KEELSON_TEST_LONG=1 KEELSON_PREVIOUS=$(abspath $(PREVIOUS)) $(RUN_TESTS) "$$FILTER"; status=$$?; \
 	  echo "replay with: make test-long SEED=$$seed$${FILTER:+ FILTER='$$FILTER'}"; exit $$status
 
 differential: release-test-build
@@ -138,6 +154,11 @@ test-build: quick-headers
 release-test-build: test-build $(if $(RELEASE_IS_CURRENT),,build)
 	@scripts/install-host-packages --release-tests
 	@scripts/require-release $(RELEASE)/release
+
+trial: release-test-build
+	@[ $$(id -u) != 0 ] || { [ -e $(TRIAL)/SHA256SUMS ] && \
+	  [ -z "$$(find $(RELEASE)/built *.md charts deploy docs examples scripts -newer $(TRIAL)/SHA256SUMS -print -quit)" ]; } || \
+	  { rm -rf $(TRIAL) && scripts/release $(RELEASE)/release $(TRIAL) --quick; }
 
 lint:
 	swift format lint --strict --parallel --configuration .swift-format --recursive Package.swift Sources Tests Fuzzing examples --ignore-unparsable-files

@@ -1,58 +1,36 @@
 # syntax=docker/dockerfile:1
 # An image of one member, from the root of a checkout:  docker build -f deploy/Dockerfile -t keelson .
-# The first stage builds both programs, with Swift's libraries inside them. The second stage has only these programs, the
-# C libraries that they need, the public CAs for object storage, and the time zones for schedules.
+# The image is the Debian package on a small base. scripts/build-image replaces the stage `package` by a finished package.
 
-FROM swift:6.3-bookworm AS build
+FROM swift:6.3.1-bookworm AS build
 WORKDIR /source
 COPY scripts/install-host-packages scripts/
 RUN scripts/install-host-packages && rm -rf /var/lib/apt/lists/*
-# Package.swift names targets in all of these folders, so they must exist.
-COPY Package.swift ./
-COPY examples/clients examples/clients
-COPY examples/controller examples/controller
-COPY Fuzzing Fuzzing
-COPY Tests Tests
-COPY Sources Sources
-COPY web web
-COPY scripts/require-release scripts/write-commit scripts/
+COPY . .
 # What `keelson --version` prints:  --build-arg COMMIT=$(git rev-parse --short=12 HEAD)
 ARG COMMIT
-RUN --mount=type=cache,target=/source/.build \
-    scripts/write-commit /usr/local \
- && swift build -c release --static-swift-stdlib --product keelson \
- && swift build -c release --static-swift-stdlib --product keelsonctl \
- && scripts/require-release .build/release \
- && install -D -t /programs .build/release/keelson .build/release/keelsonctl
+RUN --mount=type=cache,target=/source/.build-release \
+    rm -rf .build-release/packages && make package && cp .build-release/packages/*.deb /keelson.deb
+
+FROM scratch AS package
+COPY --from=build /keelson.deb /
 
 FROM debian:12-slim
-# Debian's stable release changes packages only for security updates, which an image should have.
+# Debian's stable release changes packages only for security updates, which an image should have. The base leaves out
+# documents, but Keelson's include the licences and the bill of materials. The package's settings are for systemd.
 # hadolint ignore=DL3008
-RUN apt-get update \
- && apt-get install -y --no-install-recommends \
-      ca-certificates \
-      libcrypt1 \
-      libexpat1 \
-      libisal2 \
-      libnghttp2-14 \
-      librocksdb7.8 \
-      libsodium23 \
-      libssl3 \
-      libstdc++6 \
-      libyaml-0-2 \
-      libzstd1 \
-      tzdata \
-      zlib1g \
- && rm -rf /var/lib/apt/lists/* \
- && groupadd --gid 10001 keelson \
+RUN --mount=type=bind,from=package,target=/run/package \
+    groupadd --gid 10001 keelson \
  && useradd --uid 10001 --gid keelson --home-dir /var/lib/keelson --no-create-home --shell /usr/sbin/nologin keelson \
- && install -d -o keelson -g keelson -m 0700 /var/lib/keelson \
+ && apt-get update \
+ && apt-get install -y --no-install-recommends -o 'Dpkg::Options::=--path-include=/usr/share/doc/keelson/*' \
+      /run/package/keelson.deb ca-certificates tzdata \
+ && apt-get clean \
+ && rm -rf /var/lib/apt/lists/* /etc/keelson \
+ && ln -s /usr/bin/keelson /usr/bin/keelsonctl /usr/bin/kubectl-keelson /usr/local/bin/ \
  && ln -s keelson /usr/local/bin/etcd \
- && ln -s keelsonctl /usr/local/bin/etcdctl \
- && ln -s keelsonctl /usr/local/bin/kubectl-keelson
-COPY --from=build /programs/ /usr/local/bin/
+ && ln -s keelsonctl /usr/local/bin/etcdctl
 COPY deploy/container-start /usr/local/bin/
-COPY LICENSE /usr/share/doc/keelson/
 # kubeadm's files belong to root, so its etcd image is built with RUN_AS=0.
 ARG RUN_AS=10001:10001
 USER $RUN_AS

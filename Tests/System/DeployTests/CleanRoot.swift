@@ -1,14 +1,8 @@
 import Foundation
 import KeelsonProcessHarness
-import Testing
 
 /// An isolated root directory. Programs in it share only the kernel and the loopback ports with this machine.
 struct CleanRoot {
-  /// Whether this process may run programs in an isolated root.
-  static let isAllowed = getuid() == 0
-  /// The reason for skipping tests that need an isolated root.
-  static let reason: Comment = "only root can give a program another root: run `make test` as root"
-
   private let folder: TemporaryDirectory
   /// The root's path on the host.
   let path: String
@@ -18,17 +12,6 @@ struct CleanRoot {
     folder = try TemporaryDirectory()
     path = folder.path + "/root"
     try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: false)
-  }
-
-  /// Copies host files into the root, at the same paths.
-  func copy(_ files: some Sequence<String>) throws {
-    for file in files {
-      let target = URL(filePath: path + file)
-      try FileManager.default.createDirectory(
-        at: target.deletingLastPathComponent(), withIntermediateDirectories: true)
-      try FileManager.default.copyItem(
-        at: URL(filePath: file).resolvingSymlinksInPath(), to: target)
-    }
   }
 
   /// Starts a program in the root as a user.

@@ -2,7 +2,7 @@ import Foundation
 import KeelsonProcessHarness
 import Testing
 
-/// Containers cannot be built where these tests run, so the prerequisites of a build are checked one by one.
+/// What can be checked without building an image. `RealNodeTests` run the real one.
 @Suite("the Dockerfile")
 struct DockerfileTests {
   private static let root = Programs.packageRoot
@@ -30,13 +30,6 @@ struct DockerfileTests {
     return environment
   }
 
-  /// The packages of the image's last stage.
-  private static func packages() throws -> [String] {
-    let run = try #require(try instructions().last { $0.name == "RUN" }).rest
-    let list = try #require(run.firstMatch(of: /--no-install-recommends\s+([^&]+?)\s*&&/)).1
-    return list.split(whereSeparator: \.isWhitespace).map(String.init)
-  }
-
   @Test(
     "hadolint finds nothing",
     .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
@@ -46,87 +39,26 @@ struct DockerfileTests {
     #expect(response.code == 0, "\(response.output)\(response.errors)")
   }
 
-  @Test("copies what exists, what is not ignored, and every folder that the manifest names")
+  @Test("the build sees what `make package` reads, and nothing else")
   func context() throws {
     let ignore = try String(contentsOfFile: Self.root + "/.dockerignore", encoding: .utf8)
-    let kept = ignore.split(separator: "\n").filter { $0.hasPrefix("!") }.map { $0.dropFirst() }
-    var copied: [String] = []
-    for (name, rest) in try Self.instructions() where name == "COPY" && !rest.hasPrefix("--from") {
-      copied += rest.split(separator: " ").map(String.init).dropLast()
+    let kept = ignore.split(separator: "\n").filter { $0.hasPrefix("!") }.map {
+      String($0.dropFirst())
     }
-    for path in copied {
+    for path in kept where !path.contains("*") {
       #expect(FileManager.default.fileExists(atPath: Self.root + "/" + path), "\(path)")
-      #expect(kept.contains { path == $0 }, "\(path) is not among what .dockerignore keeps")
     }
-    for path in kept { #expect(copied.contains(String(path)), "\(path) is kept for nothing") }
+
     let manifest = try String(contentsOfFile: Self.root + "/Package.swift", encoding: .utf8)
-    let paths = manifest.matches(of: /path: "([^"]+)"/).map { String($0.1) }
-    #expect(paths.count > 3)
-    for path in paths + ["Sources/Programs/keelson", "Tests/House/HouseTests"] {
-      #expect(copied.contains { (path + "/").hasPrefix($0 + "/") }, "\(path) is not copied")
-    }
-  }
-
-  private static let system =
-    (try? String(contentsOfFile: "/etc/os-release", encoding: .utf8)) ?? ""
-
-  @Test(
-    "the last stage installs the libraries that the programs load, and no others",
-    .enabled(
-      if: system.contains("VERSION_CODENAME=bookworm"),
-      "needs the package names of Debian 12, the image's system"))
-  func libraries() async throws {
-    let packages = try Self.packages()
-    #expect(packages == packages.sorted())
-    var direct: Set<String> = []
-    var all: Set<String> = []
-    var owners: [String: String] = [:]
-    for program in ["keelson", "keelsonctl"] {
-      let path = try Programs.ours(program)
-      let names = try await run("/usr/bin/readelf", ["-d", path]).output
-        .matches(of: /Shared library: \[([^\]]+)\]/).map { String($0.1) }
-      for line in try await run("/usr/bin/ldd", [path]).output.split(separator: "\n") {
-        guard let match = line.firstMatch(of: /^\s*(\S+) => (\/\S+)/) else { continue }
-        let file = String(match.2)
-        // The Swift runtime is linked statically into the image's programs.
-        if file.contains("/swift/") { continue }
-        if owners[file] == nil { owners[file] = try await Self.owner(of: file) }
-        let owner = try #require(owners[file])
-        all.insert(owner)
-        if names.contains(String(match.1)) { direct.insert(owner) }
-      }
-    }
-    // Every Debian image has these, so they need not be listed.
-    let essential: Set = ["libc6", "libgcc-s1"]
-    #expect(Set(packages) == direct.subtracting(essential).union(["ca-certificates", "tzdata"]))
-    var installed = essential.union(packages)
-    let response = try await run(
-      "/usr/bin/apt-cache",
-      [
-        "depends", "--recurse", "--installed", "--no-recommends", "--no-suggests",
-        "--no-conflicts", "--no-breaks", "--no-replaces", "--no-enhances",
-      ] + packages, seconds: 120)
-    let known = response.output.split(separator: "\n").map { Self.plain(String($0)) }
-    #expect(Set(packages).subtracting(known) == [], "\(response.errors)")
-    installed.formUnion(known)
-    #expect(all.subtracting(installed) == [])
-  }
-
-  /// The package that a file belongs to.
-  private static func owner(of file: String) async throws -> String {
-    // dpkg knows files by the path that they were installed under, before /usr was merged.
-    let real = URL(filePath: file).resolvingSymlinksInPath().path
-    for path in [real, String(real.trimmingPrefix("/usr")), "/usr" + real, file] {
-      let response = try await run("/usr/bin/dpkg", ["-S", path])
-      if response.code == 0, let name = response.output.split(separator: ":").first {
-        return String(name)
-      }
-    }
-    throw HarnessError("no package owns \(file)")
-  }
-
-  private static func plain(_ name: String) -> String {
-    String(name.trimmingCharacters(in: .whitespaces).prefix { $0 != ":" })
+    let documents = try String(
+      contentsOfFile: Self.root + "/scripts/install-documents", encoding: .utf8)
+    let installed = documents.split(separator: "\n").filter { $0.contains(/^(PAGES|FOLDERS) =/) }
+      .joined()
+    let needed =
+      manifest.matches(of: /path: "(\w+)/).map { String($0.1) }
+      + installed.matches(of: /"([\w.]+)"/).map { $0.1.hasSuffix(".md") ? "*.md" : String($0.1) }
+    #expect(needed.count > 10)
+    #expect(Set(needed + ["Makefile", "Package.swift", "scripts", "web"]) == Set(kept))
   }
 
   @Test("the image serves as a non-root user, and its health check and settings work")

@@ -3,30 +3,9 @@ import KeelsonProcessHarness
 import KeelsonTestSupport
 import Testing
 
-/// `scripts/package` packs the programs under test, and they are used where there is no Swift.
-@Suite(
-  "packages", .serialized, .release, .enabled(if: CleanRoot.isAllowed, CleanRoot.reason),
-  .enabled("packages need the release: run `make test-release`") {
-    try await !run(Programs.ours("keelson"), ["--version"]).output.contains("quick build")
-  })
+/// The release's files are used where there is no Swift.
+@Suite("packages", .serialized, .release, .enabled(if: ReleaseFiles.exist, ReleaseFiles.reason))
 struct PackageTests {
-  /// The packages, built next to the programs as `make package` does, once for all tests.
-  private static let packages = Task {
-    let programs = URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent()
-    let folder = programs.deletingLastPathComponent().path + "/packages"
-    try? FileManager.default.removeItem(atPath: folder)
-    let response = try await run(
-      Programs.packageRoot + "/scripts/package", [programs.path, folder, "--quick"], seconds: 300)
-    guard response.code == 0 else { throw HarnessError(response.output + response.errors) }
-    return folder
-  }
-
-  private static func package(_ ending: String) async throws -> String {
-    let folder = try await packages.value
-    let names = try FileManager.default.contentsOfDirectory(atPath: folder)
-    return folder + "/" + (try #require(names.first { $0.hasSuffix(ending) }))
-  }
-
   /// Does what a new user does: writes a key, applies a manifest, and reads its objects.
   private func use(_ root: CleanRoot, _ control: String, port: Int) async throws {
     let manifest = """
@@ -76,30 +55,48 @@ struct PackageTests {
         ./kubectl-keelson --help
       """#
     let folder = try TemporaryDirectory()
-    let files = try await [Self.package(".tgz"), Self.package(".yaml")]
+    let files = try [ReleaseFiles.native("tgz"), ReleaseFiles.file(".yaml")]
     let response = try await run("/bin/sh", ["-c", script] + files + [folder.path])
     #expect(response.output.contains("USAGE: kubectl keelson"), "\(response) in \(folder.path)")
   }
 
   @Test("the checksums match the files")
   func checksums() async throws {
-    let sums = try await Self.package("SHA256SUMS")
+    let sums = try ReleaseFiles.file("SHA256SUMS")
     let response = try await run(
       "/bin/sh", ["-c", #"cd "$(dirname "$0")" && sha256sum -c "$0""#, sums])
-    #expect(response.code == 0 && response.output.split(separator: "\n").count == 5, "\(response)")
+    let others = try FileManager.default.contentsOfDirectory(atPath: ReleaseFiles.folder).count - 1
+    #expect(response.code == 0, "\(response)")
+    #expect(response.output.split(separator: "\n").count == others)
   }
 
-  @Test("the installer installs the tarball for a user without rights")
-  func installer() async throws {
+  @Test("the charts are the repository's", arguments: ["keelson", "keelson-mirror"])
+  func chart(_ name: String) async throws {
     let script = #"""
-      cp "$0" "$1"/SHA256SUMS "$1"/keelson-*.tar.gz "$2" && cd "$2" && chown -R 65534 . &&
-        HOME=$PWD setpriv --reuid 65534 --regid 65534 --clear-groups sh -c '
-          sh install.sh "file://$PWD" && .local/bin/kubectl-keelson --help'
+      tar -xzf "$0/$1"-[0-9]*.tgz -C "$2" && diff -r -x ci -I '^  repository: ' "$2/$1" "$3/charts/$1"
       """#
     let folder = try TemporaryDirectory()
-    let paths = [Programs.packageRoot + "/deploy/install.sh", try await Self.packages.value]
-    let response = try await run("/bin/sh", ["-c", script] + paths + [folder.path])
-    #expect(response.output.contains("USAGE: kubectl keelson"), "\(response)")
+    let response = try await run(
+      "/bin/sh", ["-c", script, ReleaseFiles.folder, name, folder.path, Programs.packageRoot])
+    #expect(response.code == 0, "\(response) in \(folder.path)")
+  }
+
+  @Test("the symbols name the functions of the packaged programs")
+  func symbols() async throws {
+    let script = #"""
+      cd "$2" && tar -xzf "$0" && tar -xzf "$1" --strip-components=1 || exit
+      for program in keelson keelsonctl; do
+        for file in bin/$program $program.debug; do readelf -n $file 2> /dev/null | grep 'Build ID'; done | uniq -d
+        address=$(nm $program.debug | awk '/ c_nio_llhttp_execute$/ { print $1 }')
+        addr2line -f -e $program.debug "$address" | head -n 1
+      done
+      """#
+    let folder = try TemporaryDirectory()
+    let files = try ["symbols.tar.gz", "tar.gz"].map(ReleaseFiles.native)
+    let response = try await run("/bin/sh", ["-c", script] + files + [folder.path], seconds: 300)
+    #expect(
+      response.output.matches(of: /Build ID: \w+\nc_nio_llhttp_execute\n/).count == 2,
+      "\(response) in \(folder.path)")
   }
 
   /// Checks the files that accompany the programs in a folder, and that the programs are stripped.
@@ -123,7 +120,8 @@ struct PackageTests {
 
   @Test("the .deb has the manual and the completions where Debian looks for them")
   func files() async throws {
-    let list = try await run("/usr/bin/dpkg-deb", ["--contents", try await Self.package(".deb")])
+    let list = try await run(
+      "/usr/bin/dpkg-deb", ["--contents", try ReleaseFiles.native("deb")], seconds: 300)
     for file in [
       "man/man1/keelson.1.gz", "man/man1/keelsonctl.1.gz", "man/man1/keelsonctl-kube.1.gz",
       "bash-completion/completions/keelsonctl", "zsh/vendor-completions/_keelsonctl",
@@ -135,7 +133,7 @@ struct PackageTests {
 
   @Test("the bill of materials lists what the programs link and load, with versions and licences")
   func materials() async throws {
-    let file = try await Self.package(".cdx.json")
+    let file = try ReleaseFiles.native("cdx.json")
     let bill = try JSONDecoder().decode(
       JSONValue.self, from: try Data(contentsOf: URL(filePath: file)))
     #expect(bill["bomFormat"] == "CycloneDX")
@@ -148,7 +146,7 @@ struct PackageTests {
     let names = parts.compactMap { $0["name"].text }
     for name in [
       "swift", "swift-nio", "swift-protobuf", "librocksdb", "libnghttp2", "libssl", "libyaml",
-      "libsodium",
+      "libsodium", "boringssl", "fiat-crypto", "llhttp",
     ] { #expect(names.contains { $0.hasPrefix(name) }, "\(name) is not in \(names)") }
   }
 
@@ -156,13 +154,12 @@ struct PackageTests {
     "`make install` takes another folder, and `make uninstall` leaves only the settings there")
   func installation() async throws {
     let folder = try TemporaryDirectory()
-    let programs = URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent()
     func make(_ target: String) async throws {
       let response = try await run(
         "/usr/bin/make",
         [
           "-C", Programs.packageRoot, target, "PREFIX=/opt/keelson", "DESTDIR=\(folder.path)",
-          "RELEASE=\(programs.deletingLastPathComponent().path)",
+          "RELEASE=\(ReleaseFiles.folder)/..",
         ], environment: ["MAKEFLAGS": ""], seconds: 300)
       #expect(response.code == 0, "\(response)")
     }
@@ -182,16 +179,16 @@ struct PackageTests {
     #expect(left == installed + "/etc/keelson/keelson.env\n")
   }
 
-  @Test(
-    "the tarball's programs run where there is nothing but the C library")
+  @Test("the tarball's programs run where there is nothing but glibc 2.34 and its unwinder")
   func tarball() async throws {
     let root = try CleanRoot()
-    let libraries = try await run("/usr/bin/ldd", [try Programs.ours("keelson")]).output
-    let ofC = libraries.matches(
-      of: /(\/\S*\/(?:ld-linux[^\/]*|lib(?:c|m|resolv|pthread)\.so\.\d)) \(0x/
-    ).map { String($0.1) }
-    #expect(ofC.count >= 4, "\(libraries)")
-    try root.copy(ofC)
+    let script = #"""
+      mkdir "$1/lib64" "$1/lib" && cp -L "$0"/lib/libgcc_s.so.1 "$1/lib64" && cd "$0"/*/sysroot/lib64 &&
+        cp -L libc.so.6 libm.so.6 libresolv.so.2 libpthread.so.0 ld-linux* "$1/lib64" && cp -L ld-linux* "$1/lib"
+      """#
+    let peers = try #require(ProcessInfo.processInfo.environment["KEELSON_PEERS"])
+    let copied = try await run("/bin/sh", ["-c", script, peers + "/glibc", root.path])
+    try #require(copied.code == 0, "\(copied.errors)")
     for folder in ["/proc", "/tmp"] {
       try FileManager.default.createDirectory(
         atPath: root.path + folder, withIntermediateDirectories: false,
@@ -199,7 +196,7 @@ struct PackageTests {
     }
     let unpacked = try await run(
       "/bin/tar",
-      ["-xzf", try await Self.package(".tar.gz"), "-C", root.path, "--strip-components=1"])
+      ["-xzf", try ReleaseFiles.native("tar.gz"), "-C", root.path, "--strip-components=1"])
     #expect(unpacked.code == 0, "\(unpacked.errors)")
     try await expectAll(in: root.path)
     let port = LoopbackPorts.next()
@@ -220,90 +217,30 @@ struct PackageTests {
     #expect(try await server.wait(seconds: 30) == 0)
   }
 
-  private static let system =
-    (try? String(contentsOfFile: "/etc/os-release", encoding: .utf8)) ?? ""
-  private static let canMakeDebian =
-    system.contains("\nID=debian\n") && access("/usr/bin/mmdebstrap", X_OK) == 0
+  private func runScript(_ name: String, _ arguments: [String] = []) async throws {
+    let tests = Programs.packageRoot + "/Tests/System/Python"
+    let response = try await run(
+      try Programs.peer("python/bin/python3"), ["-B", "\(tests)/packages/\(name)"] + arguments,
+      environment: [
+        "PYTHONPATH": tests + "/node", "PORT": "\(LoopbackPorts.next())",
+        "KEELSON_PREVIOUS": Self.previous,
+      ], seconds: 1_800)
+    #expect(response.code == 0, "\(response.errors.suffix(3_000))")
+  }
+
+  @Test("the .deb and the installer run the README's session in Debian 12 and 13")
+  func debian() async throws { try await runScript("distributions.py", ["Installation"]) }
+
+  private static let previous = ProcessInfo.processInfo.environment["KEELSON_PREVIOUS"] ?? ""
+  private static let hasPreviousPackage =
+    ((try? FileManager.default.contentsOfDirectory(atPath: previous)) ?? [])
+    .contains { $0.hasSuffix(".deb") }
 
   @Test(
-    "the .deb serves in a Debian without Swift, and leaves settings and data alone",
-    .enabled(if: canMakeDebian, "needs Debian and its package mmdebstrap"))
-  func debian() async throws {
-    let root = try CleanRoot()
-    let package = try await Self.package(".deb")
-    let release = try #require(Self.system.firstMatch(of: /VERSION_CODENAME=(\w+)/)).1
-    let excluded = ["doc", "info", "locale", "man"].map {
-      "--dpkgopt=path-exclude=/usr/share/\($0)/*"
-    }
-    let hooks = "/usr/share/mmdebstrap/hooks"
-    let made = try await run(
-      "/usr/bin/unshare",
-      [
-        // If mmdebstrap is killed, its mounts must not stay in a directory that is then removed.
-        "--mount", "/usr/bin/mmdebstrap",
-        // Another package with the same function would pull in all of Perl.
-        "--variant=essential", "--hook-dir=\(hooks)/merged-usr", "--include=usr-is-merged",
-        "--hook-dir=\(hooks)/file-mirror-automount", "--include=\(package)",
-      ] + excluded + [String(release), root.path, "http://deb.debian.org/debian"], seconds: 900)
-    #expect(made.code == 0, "\(made.errors)")
+    "apt upgrades the previous release's .deb and goes back, and the data stays", .long,
+    .enabled(if: hasPreviousPackage, "needs the previous release's .deb in PREVIOUS"))
+  func upgrade() async throws { try await runScript("distributions.py", ["Upgrade"]) }
 
-    // Starts the service as systemd does, on free ports.
-    let settings = root.path + "/etc/keelson/keelson.env"
-    var text = try String(contentsOfFile: settings, encoding: .utf8)
-    let port = LoopbackPorts.next()
-    for (usual, free) in [2379: port, 2381: LoopbackPorts.next(), 6443: LoopbackPorts.next()] {
-      text.replace(":\(usual)", with: ":\(free)")
-    }
-    try text.write(toFile: settings, atomically: false, encoding: .utf8)
-    let unit = try String(
-      contentsOfFile: root.path + "/usr/lib/systemd/system/keelson.service", encoding: .utf8)
-    #expect(unit.contains("\nEnvironmentFile=-/etc/keelson/keelson.env\n"))
-    let program = String(try #require(unit.firstMatch(of: /\nExecStart=(.+)\n/)).1)
-    var environment = ["KEELSON_DATA_DIR": "/var/lib/keelson"]
-    for line in text.split(separator: "\n") where line.hasPrefix("KEELSON_") {
-      let sides = line.split(separator: "=", maxSplits: 1).map(String.init)
-      environment[sides[0]] = sides[1]
-    }
-    let variables = environment
-    func start() async throws -> ChildProcess {
-      let server = try root.start([program], user: "keelson", environment: variables)
-      try await server.waitUntilReady()
-      return server
-    }
-    var server = try await start()
-    defer { server.kill() }
-    try await use(root, "keelsonctl", port: port)
-    try await usePlugin(root, kubeconfig: "/var/lib/keelson/kube/admin.kubeconfig")
-    server.signal(SIGTERM)
-    #expect(try await server.wait(seconds: 30) == 0)
-
-    try FileManager.default.copyItem(atPath: package, toPath: root.path + "/tmp/keelson.deb")
-    let upgraded = try await root.run(["dpkg", "--install", "/tmp/keelson.deb"])
-    #expect(upgraded.code == 0, "\(upgraded)")
-    server = try await start()
-    let kept = try await root.run([
-      "keelsonctl", "--endpoints", "127.0.0.1:\(port)", "get", "greeting",
-    ])
-    #expect(kept.output == "greeting\nhello\n", "\(kept)")
-    server.kill()
-
-    let folders = ["/etc/keelson/pki", "/var/lib/keelson-backups", "/var/lib/keelson-mirror"]
-      .map { root.path + $0 }
-    for folder in folders {
-      try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-      try Data().write(to: URL(filePath: folder + "/kept"))
-    }
-    let purged = try await root.run(["dpkg", "--purge", "keelson"])
-    #expect(purged.code == 0, "\(purged)")
-    #expect(purged.output.contains("/var/lib/keelson is not empty and stays"), "\(purged)")
-    #expect(FileManager.default.fileExists(atPath: root.path + "/var/lib/keelson/member"))
-    for folder in folders {
-      #expect(FileManager.default.fileExists(atPath: folder + "/kept"), "\(folder) was emptied")
-    }
-    let left = try FileManager.default.contentsOfDirectory(atPath: root.path + "/etc/keelson")
-    #expect(left == ["pki"])
-    for path in ["/usr/lib/keelson", "/usr/bin/keelson"] {
-      #expect(!FileManager.default.fileExists(atPath: root.path + path), "\(path) is still there")
-    }
-  }
+  @Test("a registry gets one image for both architectures, and the charts")
+  func push() async throws { try await runScript("pushing.py") }
 }

@@ -25,13 +25,24 @@ struct RealNodeTests {
   @Test("the manual leads from an empty machine to kubectl logs")
   func joining() async throws { try await run(script: "joining.py") }
 
-  @Test("kubeadm runs on Keelson, and the chart installs, upgrades, scales, restarts and restores")
+  @Test(
+    "the image runs the README's session without rights, and serves as a tool",
+    .enabled(if: ReleaseFiles.exist, ReleaseFiles.reason))
+  func image() async throws { try await run(script: "image.py") }
+
+  @Test(
+    "kubeadm runs on Keelson, and the chart installs, upgrades, scales, restarts and restores",
+    .enabled(if: ReleaseFiles.exist, ReleaseFiles.reason))
   func chart() async throws { try await run(script: "chart.py", ["Essentials"]) }
 
-  @Test("the mirror's chart backs up kubeadm's etcd, and brings a namespace back")
+  @Test(
+    "the mirror's chart backs up kubeadm's etcd, and brings a namespace back",
+    .enabled(if: ReleaseFiles.exist, ReleaseFiles.reason))
   func mirrorChart() async throws { try await run(script: "mirror.py") }
 
-  @Test("the chart's other recipes work, and its failures are safe", .long)
+  @Test(
+    "the chart's other recipes work, and its failures are safe", .long,
+    .enabled(if: ReleaseFiles.exist, ReleaseFiles.reason))
   func chartRecipes() async throws { try await run(script: "chart.py", ["Others"], minutes: 60) }
 
   @Test("a node and its pods end when their test is killed", .long)

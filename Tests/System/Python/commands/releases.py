@@ -1,5 +1,7 @@
 """A version means one feature level and one chart, and only a dated version is released."""
+import json
 import os
+import re
 import shutil
 import subprocess
 import tempfile
@@ -18,6 +20,14 @@ class Repository(unittest.TestCase):
         done = subprocess.run([ROOT / "scripts/check-version"], text=True, capture_output=True, timeout=120)
         self.assertEqual(done.returncode, 0, done.stderr)
 
+    def test_one_toolchain(self):
+        toolchain = (ROOT / ".swift-version").read_text().strip()
+        for name in "deploy/Dockerfile", ".github/workflows/ci.yml", ".github/workflows/release.yml":
+            self.assertEqual(re.findall(r"swift:(\S+)-bookworm", (ROOT / name).read_text()), [toolchain], name)
+
+        series, _, patch = toolchain.rpartition(".")
+        self.assertIn(f"#if compiler(>={toolchain}) && compiler(<{series}.{int(patch) + 1})", (ROOT / "Package.swift").read_text())
+
 
 class Scripts(unittest.TestCase):
     """Runs the scripts in a small project, whose version 1.10.0 is not released yet."""
@@ -25,8 +35,9 @@ class Scripts(unittest.TestCase):
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.write("scripts/released-versions", "1.9.0 1 2.0.0 digest\n")
-        for name in ("check-version", "check-release", "merge-releases"):
+        for name in ("check-version", "check-release", "merge-releases", "pin-dependencies"):
             shutil.copy(ROOT / "scripts" / name, self.root / "scripts")
+        self.write(".swift-version", re.findall(r"Swift version (\S+)", subprocess.getoutput("swift --version"))[0])
         self.set_level(1)
         self.set_version("1.10.0", chart="2.1.0")
 
@@ -44,7 +55,7 @@ class Scripts(unittest.TestCase):
             self.write(page, f"## {version} ({date})\n")
 
     def shell(self, command, error=""):
-        environment = {"PATH": os.environ["PATH"], "DOCKER": "true"}
+        environment = {"PATH": os.environ["PATH"], "DOCKER": "true", "HOME": str(self.root / ".git")}
         done = subprocess.run(command, shell=True, cwd=self.root, env=environment, text=True, capture_output=True, timeout=120)
         self.assertEqual(done.returncode, 1 if error else 0, done.stderr)
         self.assertIn(error, done.stderr)
@@ -76,6 +87,34 @@ class Scripts(unittest.TestCase):
         self.shell(f"{GIT} commit -am second && TAG=v1.10.0 scripts/check-release", error="does not have the tag")
         self.shell("git tag -f v1.10.0 && scripts/check-release", error="set DOWNLOAD_URL")
         self.shell("DOWNLOAD_URL=https://example.com scripts/check-release")
+
+    def test_a_release_needs_its_toolchain_and_an_image(self):
+        self.shell(f"git init && git add . && {GIT} commit -m first")
+        self.shell("REGISTRY=example.com/Team scripts/check-release", error="lower case")
+        self.shell("DOCKER=false scripts/check-release", error="cannot build the image")
+        self.write(".swift-version", "6.0.1")
+        self.shell(f"{GIT} commit -am second && scripts/check-release", error="built with Swift 6.0.1")
+
+    def test_dependencies_get_their_exact_versions(self):
+        def manifest(name, dependencies):
+            return f'// swift-tools-version: 6.0\nimport PackageDescription\nlet package = Package(name: "{name}"{dependencies})\n'
+
+        def pin(version, error=""):
+            self.write("scripts/dependency-versions", f"# A comment.\n{url} {version}\n")
+            self.shell("scripts/pin-dependencies .build", error)
+            return [each["state"]["version"] for each in json.loads((self.root / "Package.resolved").read_text())["pins"]]
+
+        url = f"file://{self.root}/library"
+        self.write("library/Package.swift", manifest("library", ""))
+        self.shell("cd library && git init && git add .")
+        for tag in "0.9.0", "1.0.0", "v1.1.0", "1.2.0":
+            self.shell(f"cd library && {GIT} commit --allow-empty -m {tag} && {GIT} tag -am {tag} {tag}")
+        self.write("Package.swift", manifest("program", f', dependencies: [.package(url: "{url}", from: "1.0.0")]'))
+
+        self.assertEqual(pin("1.1.0"), ["1.1.0"])
+        self.assertEqual(pin("1.0.0"), ["1.0.0"])
+        pin("1.0.1", error="has no version 1.0.1")
+        pin("0.9.0", error="update scripts/dependency-versions for library 1.")
 
     def test_merging_architectures(self):
         template = (ROOT / "deploy/krew.yaml").read_text()

@@ -1,18 +1,19 @@
-"""Builds container images from this machine's programs, and imports them into the node's containerd."""
+"""Imports images into the node's containerd: the release's, and others that it builds from this machine's programs."""
 
+import gzip
 import hashlib
 import io
 import json
+import os
 import re
 import shutil
-import string
 import subprocess
 import tarfile
 import tempfile
 from pathlib import Path
 from typing import Any
 
-from processes import CHECKOUT, run
+from processes import run
 
 BUSYBOX = "localhost/busybox:test"
 
@@ -73,20 +74,25 @@ def load_busybox() -> None:
 
 
 def load_keelson(*commands: str) -> None:
-    """Stands in for these `docker build` commands. It follows the Dockerfile's last stage, with the programs under test."""
-    stage = (CHECKOUT / "deploy/Dockerfile").read_text().replace("\\\n", " ").rpartition("\nFROM ")[2]
-    instructions = dict(re.findall(r"^([A-Z]+) (.*)", stage, re.MULTILINE))
-    image = Image()
-    # The part of Debian that the chart, its earlier versions and the recipes use.
-    image.add_programs("/bin", "sh", "cat", "grep", "mkdir", "paste", "rm", "sed", "sleep", "sync", "touch")
-    image.add_programs("/usr/local/bin", "keelson", "keelsonctl", CHECKOUT / "deploy/container-start")
-    for target, link in re.findall(r"ln -s (\S+) (\S+)", instructions["RUN"]):
-        image.entries[link] = {"type": tarfile.SYMTYPE, "linkname": target}
+    """Imports the release's image under the names that these `docker build` commands give it. Their RUN_AS only sets the user."""
+    (released,) = Path(os.environ["KEELSON_TEST_FILES"]).glob("*.image.tar.gz")
+    with tempfile.NamedTemporaryFile() as saved:
+        with gzip.open(released) as packed:
+            shutil.copyfileobj(packed, saved)
+        saved.flush()
 
-    configurations = {}
-    for command in commands:
-        arguments = dict(pair.split("=") for pair in [instructions["ARG"], *re.findall(r"--build-arg (\S+)", command)])
-        configurations[re.findall(r" -t (\S+)", command)[0]] = {
-            "User": string.Template(instructions["USER"]).substitute(arguments), "Env": instructions["ENV"].split(),
-            "Entrypoint": json.loads(instructions["ENTRYPOINT"]), "Volumes": {instructions["VOLUME"]: {}}}
-    image.load(configurations)
+        with tarfile.open(saved.name) as archive:
+            (image,) = json.load(archive.extractfile("manifest.json"))
+            original = archive.extractfile(image["Config"]).read()
+
+        # Of two entries with one name, the later one counts.
+        with tarfile.open(saved.name, "a") as archive:
+            manifest = []
+            for number, command in enumerate(commands):
+                configuration = json.loads(original)
+                for user in re.findall(r"--build-arg RUN_AS=(\S+)", command):
+                    configuration["config"]["User"] = user
+                _add(archive, f"{number}.json", json.dumps(configuration).encode())
+                manifest.append({"RepoTags": re.findall(r" -t (\S+)", command), "Config": f"{number}.json", "Layers": image["Layers"]})
+            _add(archive, "manifest.json", json.dumps(manifest).encode())
+        run("ctr", "--namespace=k8s.io", "images", "import", saved.name)
