@@ -21,7 +21,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
-      image: swift:6.3-bookworm
+      image: swift:6.3.1-bookworm
       # Tests create network and mount namespaces and cgroups, and leave orphans that an init process must reap.
       options: --privileged --init
     steps:
@@ -43,5 +43,5 @@ jobs:
           path: |
             .peers
             ~/.cache/org.swift.swiftpm
-          key: downloads-${{ hashFiles('scripts/install-host-packages', 'Package.swift') }}
+          key: downloads-${{ hashFiles('scripts/install-host-packages', 'scripts/dependency-versions') }}
       - run: .ci/run ${{ matrix.tier }}

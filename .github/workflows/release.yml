@@ -3,7 +3,7 @@ name: Release
 on:
   push:
     tags: ["v[0-9]*"]
-  # On a branch, this is a trial that builds everything and publishes nothing.
+  # On a branch, this is a trial that builds and tests everything, and publishes nothing.
   workflow_dispatch:
 
 permissions:
@@ -20,17 +20,17 @@ jobs:
           - architecture: arm64
             runner: ubuntu-24.04-arm
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 120
+    # Without the files for arm64, those for amd64 are still released.
+    continue-on-error: ${{ matrix.architecture == 'arm64' }}
+    timeout-minutes: 180
     container:
-      # The packages are for the distribution that builds them.
-      image: swift:6.3-bookworm
-      # The runner's Docker builds the image. Debian 12's client has no buildx.
-      volumes:
-        - /usr/bin/docker:/usr/bin/docker:ro
-        - /usr/libexec/docker/cli-plugins:/usr/libexec/docker/cli-plugins:ro
+      # The packages need a system that is at least as new as the one that builds them.
+      image: swift:6.3.1-bookworm
+      # The image's build and the tests create namespaces, and leave orphans that an init process must reap.
+      options: --privileged --init
     steps:
       - name: Install what the image lacks
-        run: apt-get update -qq && apt-get install -y -qq make python3
+        run: apt-get update -qq && apt-get install -y -qq bzip2 curl iproute2 make python3
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
@@ -40,6 +40,12 @@ jobs:
         env:
           TAG: ${{ github.ref_type == 'tag' && github.ref_name || '' }}
           DOWNLOAD_URL: ${{ github.server_url }}/${{ github.repository }}/releases/download/${{ github.ref_name }}
+          REGISTRY: ${{ vars.REGISTRY }}
+      - name: Install micromamba, which provides kube-apiserver
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: make test-published
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.architecture }}
@@ -48,13 +54,15 @@ jobs:
           if-no-files-found: error
           compression-level: 0
 
-  publish:
+  draft:
     if: github.ref_type == 'tag'
     needs: build
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:
+      attestations: write
       contents: write
+      id-token: write
     steps:
       - uses: actions/checkout@v4
         with:
@@ -63,6 +71,9 @@ jobs:
         with:
           path: parts
       - run: scripts/merge-releases publish parts/*
+      - uses: actions/attest-build-provenance@v2
+        with:
+          subject-path: publish/*
       - name: Attach the files to a draft release
         env:
           GH_TOKEN: ${{ github.token }}
@@ -70,4 +81,5 @@ jobs:
         run: |
           awk '/^## / { section++; next } section == 1' CHANGELOG.md | sed "s|](docs/|]($PAGES/docs/|g" > notes.md
           echo "Read [the upgrade steps]($PAGES/docs/upgrading.md) first." >> notes.md
+          [ -d parts/arm64 ] || echo "This release has no files for arm64, because their build or their tests failed." >> notes.md
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "Keelson ${GITHUB_REF_NAME#v}" --notes-file notes.md publish/*

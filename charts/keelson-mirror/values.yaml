@@ -22,7 +22,7 @@ node: ""
 dataDirectory: /var/lib/keelson-mirror-pod
 
 image:
-  # The image is in no registry: load a release's archive, or build deploy/Dockerfile.
+  # A published chart names the published image. From a checkout, load a release's archive, or build deploy/Dockerfile.
   repository: keelson
   # Empty: the chart's appVersion.
   tag: ""

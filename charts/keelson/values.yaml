@@ -29,7 +29,7 @@ peer:
     caKey: ca.crt
 
 image:
-  # The image is in no registry: load a release's archive, or build deploy/Dockerfile.
+  # A published chart names the published image. From a checkout, load a release's archive, or build deploy/Dockerfile.
   repository: keelson
   # Empty: the chart's appVersion.
   tag: ""
