@@ -16,6 +16,7 @@ from roots import Root
 FILES = Path(os.environ["KEELSON_TEST_FILES"])
 (PACKAGE,) = FILES.glob("*.deb")
 DATA = "var/lib/keelson"
+KUBECTL = f"kubectl --kubeconfig /{DATA}/kube/admin.kubeconfig --namespace kube-public"
 
 
 class QuietHandler(http.server.SimpleHTTPRequestHandler):
@@ -30,10 +31,10 @@ class Case(unittest.TestCase):
     def write_and_read(self, root, name):
         """Stores an object and a key of this name, and returns the names of all that were stored in this way."""
         with root.service():
-            root.bash(f"export KUBECONFIG=/{DATA}/kube/admin.kubeconfig; kubectl create secret generic {name} --from-literal=a=b")
+            root.bash(f"{KUBECTL} create secret generic {name} --from-literal=a=b")
             root.bash(f"keelsonctl put written/{name} {name}")
             keys = root.bash("keelsonctl get --prefix written/ --print-value-only --sort-by CREATE").split()
-            objects = root.bash(f"kubectl --kubeconfig /{DATA}/kube/admin.kubeconfig get secrets -o name").split()
+            objects = root.bash(f"{KUBECTL} get secrets -o name").split()
         self.assertEqual(objects, sorted(f"secret/{key}" for key in keys))
         return keys
 
