@@ -17,13 +17,17 @@ COPY --from=build /keelson.deb /
 
 FROM debian:12-slim
 # Debian's stable release changes packages only for security updates, which an image should have. The base leaves out
-# documents, but Keelson's include the licences and the bill of materials. The package's settings are for systemd.
+# documents other than `copyright`, and so any private file that lay among the checkout's. The licences and the bill of
+# materials stay. The package's settings are for systemd.
 # hadolint ignore=DL3008
 RUN --mount=type=bind,from=package,target=/run/package \
     groupadd --gid 10001 keelson \
  && useradd --uid 10001 --gid keelson --home-dir /var/lib/keelson --no-create-home --shell /usr/sbin/nologin keelson \
  && apt-get update \
- && apt-get install -y --no-install-recommends -o 'Dpkg::Options::=--path-include=/usr/share/doc/keelson/*' \
+ && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
+      -o 'Dpkg::Options::=--path-include=/usr/share/doc/keelson/LICENSE' \
+      -o 'Dpkg::Options::=--path-include=/usr/share/doc/keelson/keelson.cdx.json' \
+      -o 'Dpkg::Options::=--path-include=/usr/share/doc/keelson/libraries/*' \
       /run/package/keelson.deb ca-certificates tzdata \
  && apt-get clean \
  && rm -rf /var/lib/apt/lists/* /etc/keelson \

@@ -39,7 +39,7 @@ def serve() -> None:
     until("the member", lambda: "ready to serve" in kubectl("logs", "member"))
     assert bash("awk '/^(Uid|CapEff)/ { print $2 }' /proc/1/status").split() == ["10001", "0" * 16]
     assert "Read-only file system" in bash("touch /var/tmp/file 2>&1; true")
-    check_session(bash, "/var/lib/keelson/data", DOCUMENTS)
+    check_session(bash, "/var/lib/keelson/data", "/work")
 
     # Settings for systemd would lead keelsonctl to another data directory.
     assert bash("keelsonctl put greeting hello 2>&1") == "OK\n"
@@ -47,9 +47,14 @@ def serve() -> None:
         bash(f"/usr/local/bin/{name} --help")
     bash("test -s /etc/ssl/certs/ca-certificates.crt -a -s /usr/share/zoneinfo/Europe/Zurich")
 
-    assert "boringssl" in [part["name"] for part in json.loads(bash(f"cat {DOCUMENTS}/keelson.cdx.json"))["components"]]
+    assert bash(f"find {DOCUMENTS} -maxdepth 1 -type f -printf '%f\\n' | sort").split() == ["LICENSE", "copyright", "keelson.cdx.json"]
+    assert bash(f"find {DOCUMENTS} -mindepth 2 -type f ! -path '*/libraries/*'") == ""
+    parts = json.loads(bash(f"cat {DOCUMENTS}/keelson.cdx.json"))["components"]
+    assert "boringssl" in [part["name"] for part in parts]
+    # The base's libraries have other versions than the build machine's.
+    assert [part["name"][:10] for part in parts if part["purl"].startswith("pkg:deb/")] == ["librocksdb"]
     assert "The BoringSSL Authors" in bash(f"cat {DOCUMENTS}/copyright")
-    bash(f"test -s {DOCUMENTS}/LICENSE -a -s {DOCUMENTS}/libraries/librocksdb*")
+    bash(f"test -s {DOCUMENTS}/libraries/librocksdb*")
 
 
 def use_as_tool() -> None:
@@ -70,10 +75,11 @@ def use_as_tool() -> None:
 
 def main() -> None:
     node = Node()
-    images.load_keelson(GUIDE["In a container"][0].replace("-t keelson ", "-t keelson:latest "))
+    images.load_keelson("docker build -t keelson:latest .")
     node.join(single_member())
     WORK.mkdir()
     shutil.copy(shutil.which("kubectl"), WORK)
+    shutil.copytree(CHECKOUT / "examples/manifests", WORK / "examples/manifests")
     serve()
     use_as_tool()
 
