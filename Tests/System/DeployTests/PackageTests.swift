@@ -131,7 +131,8 @@ struct PackageTests {
     ] { #expect(list.output.contains("/usr/share/\(file)\n"), "\(file)") }
   }
 
-  @Test("the bill of materials lists what the programs link and load, with versions and licences")
+  @Test(
+    "the bill of materials lists what the tarball links and bundles, with versions and licences")
   func materials() async throws {
     let file = try ReleaseFiles.native("cdx.json")
     let bill = try JSONDecoder().decode(
@@ -199,6 +200,8 @@ struct PackageTests {
       ["-xzf", try ReleaseFiles.native("tar.gz"), "-C", root.path, "--strip-components=1"])
     #expect(unpacked.code == 0, "\(unpacked.errors)")
     try await expectAll(in: root.path)
+    #expect(
+      FileManager.default.fileExists(atPath: root.path + "/share/doc/keelson/libraries/GPL-3"))
     let port = LoopbackPorts.next()
     let server = try root.start(
       [
