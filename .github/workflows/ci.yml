@@ -23,7 +23,8 @@ jobs:
     container:
       image: swift:6.3.1-bookworm
       # Tests create network and mount namespaces and cgroups, and leave orphans that an init process must reap.
-      options: --privileged --init
+      # They also mount overlays in /tmp, which therefore cannot be on the container's own overlay.
+      options: --privileged --init --volume /tmp
     steps:
       - name: Install what the image lacks
         run: apt-get update -qq && apt-get install -y -qq bzip2 curl iproute2 make

@@ -27,10 +27,13 @@ jobs:
       # The packages need a system that is at least as new as the one that builds them.
       image: swift:6.3.1-bookworm
       # The image's build and the tests create namespaces, and leave orphans that an init process must reap.
-      options: --privileged --init
+      # Tests also mount overlays in /tmp, which therefore cannot be on the container's own overlay.
+      options: --privileged --init --volume /tmp
     steps:
-      - name: Install what the image lacks
-        run: apt-get update -qq && apt-get install -y -qq bzip2 curl iproute2 make python3
+      - name: Install what the image lacks, and the security updates of the libraries that the tarball bundles
+        env:
+          DEBIAN_FRONTEND: noninteractive
+        run: apt-get update -qq && apt-get upgrade -y -qq && apt-get install -y -qq bzip2 curl iproute2 make python3
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
@@ -69,7 +72,15 @@ jobs:
           persist-credentials: false
       - uses: actions/download-artifact@v4
         with:
-          path: parts
+          name: amd64
+          path: parts/amd64
+      - uses: actions/download-artifact@v4
+        with:
+          # Unlike a name, a pattern may match nothing.
+          pattern: arm64
+          merge-multiple: true
+          path: parts/arm64
+      - run: find parts -type d -empty -delete
       - run: scripts/merge-releases publish parts/*
       - uses: actions/attest-build-provenance@v2
         with:
@@ -77,9 +88,11 @@ jobs:
       - name: Attach the files to a draft release
         env:
           GH_TOKEN: ${{ github.token }}
+          REGISTRY: ${{ vars.REGISTRY }}
           PAGES: ${{ github.server_url }}/${{ github.repository }}/blob/${{ github.ref_name }}
         run: |
           awk '/^## / { section++; next } section == 1' CHANGELOG.md | sed "s|](docs/|]($PAGES/docs/|g" > notes.md
           echo "Read [the upgrade steps]($PAGES/docs/upgrading.md) first." >> notes.md
+          echo "The image is \`$REGISTRY/keelson:${GITHUB_REF_NAME#v}\`, and the charts are below \`oci://$REGISTRY/charts\`." >> notes.md
           [ -d parts/arm64 ] || echo "This release has no files for arm64, because their build or their tests failed." >> notes.md
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "Keelson ${GITHUB_REF_NAME#v}" --notes-file notes.md publish/*

@@ -86,7 +86,8 @@ class Scripts(unittest.TestCase):
         self.shell("scripts/check-release", error="clean checkout")
         self.shell(f"{GIT} commit -am second && TAG=v1.10.0 scripts/check-release", error="does not have the tag")
         self.shell("git tag -f v1.10.0 && scripts/check-release", error="set DOWNLOAD_URL")
-        self.shell("DOWNLOAD_URL=https://example.com scripts/check-release")
+        self.shell("DOWNLOAD_URL=https://example.com scripts/check-release", error="set REGISTRY")
+        self.shell("DOWNLOAD_URL=https://example.com REGISTRY=example.com/team scripts/check-release")
 
     def test_a_release_needs_its_toolchain_and_an_image(self):
         self.shell(f"git init && git add . && {GIT} commit -m first")
