@@ -6,7 +6,6 @@ FOLDER/amd64 and FOLDER/arm64 have the programs. Each check leaves its data and 
 """
 import json
 import os
-import re
 import subprocess
 import sys
 import time
@@ -17,6 +16,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
+sys.path.insert(0, str(ROOT / "Tests/System/Python/node"))
+import readme  # noqa: E402
+
 # Unoptimised programs under an emulator are very slow.
 TIMEOUT_SECONDS = 300
 KUBERNETES = "--listen-kube-urls https://127.0.0.1:6443 --enable-proxying=false"
@@ -114,23 +116,12 @@ class Member:
 
 
 def check_session(programs: Programs) -> None:
-    """The README's session prints what the README shows, where … stands for any lines."""
-    section = (ROOT / "README.md").read_text().split("## A session\n")[1]
-    steps = re.split(r"^\$ ", section.split("```")[1], flags=re.MULTILINE)[1:]
-    expect_equal("whether the README has a session", len(steps) > 3, True)
-
     with programs.serve(f"--data-dir data/keelson {KUBERNETES}") as member:
         version = json.loads(programs.run("kubectl get --raw /version"))
         expect_equal("the server's platform", version["platform"], f"linux/{programs.architecture}")
-        programs.run("keelsonctl kube apply -f examples/manifests")
 
-        for step in steps:
-            command, *shown = re.sub(" +", " ", step).splitlines()
-            pattern = "".join(r"(.*\n)*" if line == "…" else re.escape(line) + r"\n" for line in shown)
-            printed = re.sub(r"\n+\Z", "\n", programs.attempt(f"exec 2>&1; {command}").stdout)
-            if not re.fullmatch(pattern, re.sub(" +", " ", printed)):
-                raise Failure(f"the README shows\n$ {step}but the command printed\n{printed}")
-
+        data = os.path.abspath("data/keelson")
+        readme.check_session(lambda script: programs.run(f"mkdir session && cd session\n{script}"), data, str(ROOT))
         member.stop()
 
 
@@ -231,7 +222,7 @@ def passes(folder: Path, check: Callable[..., None], *programs: Programs) -> boo
     start = time.monotonic()
     try:
         check(*programs)
-    except (Failure, subprocess.TimeoutExpired):
+    except (Failure, AssertionError, subprocess.TimeoutExpired):
         print(f"FAILED {name}\n{traceback.format_exc()}", flush=True)
         return False
 
