@@ -68,7 +68,7 @@ struct KubeRecover: AsyncParsableCommand {
   func run() async throws {
     try scope.check()
     var request = RecoveryRequest()
-    request.moment = try source.moment(inOwnBackups: fromBackups)
+    request.moment = try source.moment()
     request.overwrites = overwrite
     request.isForced = force
     request.showsContents = diff

@@ -111,7 +111,7 @@ struct KubeUndo: AsyncParsableCommand {
     var request = RecoveryRequest()
     request.undo = undo
     request.moment =
-      try since.map(PastMoment.init(since:)) ?? source.moment(inOwnBackups: fromBackups)
+      try since.map(PastMoment.init(since:)) ?? source.moment()
     request.labelSelector = selector.map(ByteString.init)
     request.overwrites = overwrite
     request.isForced = force

@@ -10,6 +10,7 @@ struct RecoveryDialog {
   let asks: Bool
   /// When the command was given, if its period would be another one later.
   let movingPeriodEnd: PastMoment?
+  let archive: ArchiveOptions
 
   func confirm(_ plan: RecoveryReport, execute: () async throws -> RecoveryReport) async throws {
     var isComplete = false
@@ -18,7 +19,7 @@ struct RecoveryDialog {
       if !isComplete, let now = movingPeriodEnd, let period = plan.period {
         Output.writeError(
           "note: the period moves with the clock. To run the command again, use:\n"
-            + "  \(UndoCommandLine(repeating: period, at: now))\n")
+            + "  \(UndoCommandLine(repeating: period, at: now, in: archive))\n")
       }
     }
     try await run(plan, execute)
@@ -76,7 +77,7 @@ struct RecoveryDialog {
     show(omissions: plan.omissions, notes: plan.notes)
 
     guard let around = plan.surroundings else { return }
-    let command = UndoCommandLine(around)
+    let command = UndoCommandLine(around, in: archive)
     Output.writeError(
       "note: \(TerminalText.printable(around.objects)) went in the same series of deletions."
         + " If that was part of the accident, use:\n  \(command)\n")

@@ -35,7 +35,7 @@ struct RecoveryRun {
     let now = try PastMoment(at: "0s")
     let dialog = RecoveryDialog(
       isUndo: request.undo != nil, isDryRun: dryRun, asks: !yes,
-      movingPeriodEnd: Self.hasMovingPeriod(request) ? now : nil)
+      movingPeriodEnd: Self.hasMovingPeriod(request) ? now : nil, archive: archive)
     if let client = try server.client(global) {
       try await run(request, selecting, dialog, in: APISource(client))
     } else {

@@ -14,10 +14,11 @@ struct UndoCommandLine: CustomStringConvertible {
   ]
 
   /// Undoes the deletions around a recovery, from the source that this process has read.
-  init(_ around: RecoveryReport.Surroundings) {
+  init(_ around: RecoveryReport.Surroundings, in archive: ArchiveOptions) {
     let namespace = around.namespace.map { ["-n", String($0)] } ?? []
     let author = around.author.map { ["--author=\($0)"] } ?? []
     self.init(around.period, selecting: namespace + author, readsBackups: true)
+    addFlags(of: archive)
   }
 
   /// Undoes the writes of this process.
@@ -39,17 +40,26 @@ struct UndoCommandLine: CustomStringConvertible {
 
   /// This process's own command, for a period that no longer moves.
   /// - Parameter now: the time at which the command was given.
-  init(repeating period: RecoveryReport.Period, at now: PastMoment) {
+  init(repeating period: RecoveryReport.Period, at now: PastMoment, in archive: ArchiveOptions) {
     let arguments = Self.arguments()
     let flags = Set(arguments.compactMap(\.flag))
     // The newest writes have no revision in the backups yet.
     let isOpen = flags.isDisjoint(with: ["until", "until-revision"])
-    let needsTime = isOpen && !flags.isDisjoint(with: ["backup-target", "from-backups"])
+    let needsTime = isOpen && (archive.target != nil || flags.contains("from-backups"))
 
     let periodFlags: Set<String?> = ["since", "at", "revision", "until", "until-revision"]
     words = Self.program + arguments.filter { !periodFlags.contains($0.flag) }.map(\.text)
     words.append("--revision=\(period.start)")
     words.append(needsTime ? "--until=\(now.parameter)" : "--until-revision=\(period.end)")
+    addFlags(of: archive)
+  }
+
+  /// A backup's name implies a target and a timeline, without which its revision means another state.
+  private mutating func addFlags(of archive: ArchiveOptions) {
+    let given = Set(Self.arguments().compactMap(\.flag))
+    for (flag, value) in [("backup-target", archive.target), ("timeline", archive.timeline)] {
+      if let value, !given.contains(flag) { words.append("--\(flag)=\(value)") }
+    }
   }
 
   private static var program: [String] {

@@ -29,8 +29,7 @@ struct SourceOptions: ParsableArguments {
   }
 
   /// Checks that the flags fit together, and returns the moment that they select.
-  /// - Parameter inOwnBackups: whether a member reads its own backup target for the command.
-  func moment(inOwnBackups: Bool = false) throws(Failure) -> PastMoment? {
+  func moment() throws(Failure) -> PastMoment? {
     let moment = try state.moment()
     if snapshot != nil, archive.target != nil {
       throw .badArguments("--snapshot and --backup-target exclude each other")
@@ -38,9 +37,10 @@ struct SourceOptions: ParsableArguments {
     if snapshot != nil, state.at != nil {
       throw .badArguments("a snapshot has no times: use --revision")
     }
-    // The same revision of a running store may be the state of another cluster or timeline.
-    if let name = state.backupName, archive.target == nil, !inOwnBackups {
-      throw .badArguments("\(name) is a backup: give --backup-target too")
+    // Only the target can confirm a name. The same revision elsewhere may be of another cluster or timeline.
+    if let name = state.backupName, archive.target == nil {
+      throw .badArguments(
+        "\(name) is a backup: give --backup-target too, or its time in place of its name")
     }
     return moment
   }

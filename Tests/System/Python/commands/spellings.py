@@ -38,9 +38,22 @@ class Spellings(Commands):
         self.assertIn("give --backup-target", self.command(f"keelsonctl kube undo --at {backup}", code=128).stderr)
         self.assertIn("exclude each other", self.plugin("undo --at 1m --since 1m", code=128).stderr)
 
+        # The member would not check that the backup is one of its own.
+        for command in "undo", "recover":
+            self.assertIn("or its time", self.plugin(f"{command} configmap/prices --at {backup} --from-backups --yes", code=128).stderr)
+
+        # The printed command must select the same state.
+        wait_for_archive(self.member)
+        self.environment["KEELSON_BACKUP_TARGET"] = f"file://{self.folder}/backups"
+        planned = self.command(f"keelsonctl kube undo --at {backup} --dry-run")
+        del self.environment["KEELSON_BACKUP_TARGET"]
+        repeated = planned.stderr.splitlines()[-1]
+        self.assertRegex(repeated, "--backup-target=.* --timeline=")
+        self.assertIn("configmap/prices", self.command(repeated).stdout)
+
         for line in (
             f"kubectl keelson undo --at {moment}",
-            f"kubectl keelson undo --at {backup} --from-backups",
+            f"kubectl keelson undo --at {moment} --from-backups",
             f"keelsonctl kube undo --at {backup} --backup-target file://{self.folder}/backups",
         ):
             wait_for_archive(self.member)
