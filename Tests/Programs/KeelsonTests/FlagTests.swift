@@ -267,6 +267,10 @@ struct FlagTests {
       ListenerGroup.all(urls).map(\.address) == [
         .tcp(host: "127.0.0.1", port: 2379), .tcp(host: "::1", port: 2379),
       ])
+
+    let wildcard = try ListenURL("http://0.0.0.0:2379", flag: "listen-client-urls")
+    #expect(
+      ListenerGroup.all([urls[0], wildcard])[0].address == .tcp(host: "localhost", port: 2379))
   }
 
   private func settings(_ arguments: [String]) throws -> ServerSettings {

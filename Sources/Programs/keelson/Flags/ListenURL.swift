@@ -35,9 +35,11 @@ struct ListenURL: Hashable, Sendable {
   }
 
   /// The address to bind. The resolver often prefers IPv6 for `localhost`, but clients connect to 127.0.0.1 by default.
-  fileprivate var bound: ListenAddress {
+  fileprivate func address(among urls: [ListenURL]) -> ListenAddress {
     guard case .tcp("localhost", let port) = address else { return address }
-    return .tcp(host: "127.0.0.1", port: port)
+    // A wildcard on the same port needs all of IPv4, and serves 127.0.0.1 itself.
+    let isTaken = urls.contains { $0.address == .tcp(host: "0.0.0.0", port: port) }
+    return isTaken ? address : .tcp(host: "127.0.0.1", port: port)
   }
 
   fileprivate var isWildcard: Bool {
@@ -68,10 +70,11 @@ struct ListenerGroup: Sendable {
   static func all(_ urls: [ListenURL]) -> [ListenerGroup] {
     var listeners: [ListenerGroup] = []
     for url in urls {
-      if let place = listeners.firstIndex(where: { $0.address == url.bound }) {
+      let address = url.address(among: urls)
+      if let place = listeners.firstIndex(where: { $0.address == address }) {
         listeners[place].urls.append(url)
       } else {
-        listeners.append(ListenerGroup(address: url.bound, urls: [url]))
+        listeners.append(ListenerGroup(address: address, urls: [url]))
       }
     }
     return listeners.filter { !$0.urls[0].isWildcard }
