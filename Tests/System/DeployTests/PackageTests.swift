@@ -201,7 +201,7 @@ struct PackageTests {
     #expect(unpacked.code == 0, "\(unpacked.errors)")
     try await expectAll(in: root.path)
     #expect(
-      FileManager.default.fileExists(atPath: root.path + "/share/doc/keelson/libraries/GPL-3"))
+      FileManager.default.fileExists(atPath: root.path + "/share/doc/keelson/libraries/LGPL-2.1"))
     let port = LoopbackPorts.next()
     let server = try root.start(
       [

@@ -35,7 +35,7 @@ class Scripts(unittest.TestCase):
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.write("scripts/released-versions", "1.9.0 1 2.0.0 digest\n")
-        for name in ("check-version", "check-release", "merge-releases", "pin-dependencies"):
+        for name in ("check-version", "check-release", "merge-releases", "pin-dependencies", "install-documents"):
             shutil.copy(ROOT / "scripts" / name, self.root / "scripts")
         self.write(".swift-version", re.findall(r"Swift version (\S+)", subprocess.getoutput("swift --version"))[0])
         self.set_level(1)
@@ -116,6 +116,15 @@ class Scripts(unittest.TestCase):
         self.assertEqual(pin("1.0.0"), ["1.0.0"])
         pin("1.0.1", error="has no version 1.0.1")
         pin("0.9.0", error="update scripts/dependency-versions for library 1.")
+
+    def test_only_tracked_documents_are_installed(self):
+        for name in "README.md", "SECURITY.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "LICENSE":
+            self.write(name, "text")
+        self.shell("git init && git add .")
+        self.write("charts/keelson/passwords.yaml", "private")
+
+        self.shell("scripts/install-documents installed")
+        self.assertEqual(os.listdir(self.root / "installed/charts/keelson"), ["Chart.yaml"])
 
     def test_merging_architectures(self):
         template = (ROOT / "deploy/krew.yaml").read_text()
