@@ -1,3 +1,4 @@
+import Foundation
 import KeelsonProcessHarness
 import KeelsonTestSupport
 import Testing
@@ -34,7 +35,11 @@ struct CommandLineTests {
   func installing() async throws { try await runPythonTests("commands/installing") }
 
   @Test("the version changes with the feature level and the chart, and a release is dated")
-  func releases() async throws { try await runPythonTests("commands/releases") }
+  func releases() async throws {
+    // The scripts need Swift, which may be anywhere on the user's path.
+    let path = try #require(ProcessInfo.processInfo.environment["PATH"])
+    try await runPythonTests("commands/releases", environment: ["PATH": path])
+  }
 
   @Test("every command of the plugin needs only a kubeconfig and RBAC")
   func plugin() async throws {
