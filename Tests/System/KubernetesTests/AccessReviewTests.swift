@@ -75,9 +75,12 @@ struct AccessReviewTests {
   @Test("the console in Chromium", .release, needsChromium)
   func console() async throws { try await runPythonTests("review/console", ["Console", "Keys"]) }
 
+  private static let hasCharts =
+    TestSettings.dataFolder("charts").map(FileManager.default.fileExists(atPath:)) == true
+
   @Test(
     "the console in Chromium, with public charts installed", .release, needsChromium,
-    .enabled(if: TestSettings.dataFolder("charts") != nil, "\(TestSettings.dataReason)"))
+    .enabled(if: hasCharts, "KEELSON_TEST_DATA has no folder charts"))
   func consoleWithCharts() async throws {
     let folder = try #require(TestSettings.dataFolder("charts"))
     try await runPythonTests("review/console", ["Charts"], environment: ["CHARTS": folder])
