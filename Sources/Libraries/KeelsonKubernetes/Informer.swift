@@ -18,6 +18,7 @@ public final class Informer<Object: KubernetesObject>: AsyncSequence, Sendable {
     /// The cache holds a complete list.
     case synced
     /// A request has failed and will be retried, or an object cannot be decoded and is skipped.
+    /// The cached version of such an object is then reported as deleted.
     case failed(KubernetesError)
   }
 

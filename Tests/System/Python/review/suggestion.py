@@ -1,4 +1,4 @@
-"""The controller of docs/tutorial.md runs under its suggested role, and under no smaller one."""
+"""The controller of docs/develop/write-a-controller.md runs under its suggested role, and under no smaller one."""
 
 import re
 import sys
@@ -9,7 +9,7 @@ import yaml
 from harness import Case, named, until
 from support import NUMBERS, Cluster, audit_flags, binding, core, rbac
 
-TUTORIAL = (Path(__file__).parents[4] / "docs/tutorial.md").read_text()
+TUTORIAL = (Path(__file__).parents[4] / "docs/develop/write-a-controller.md").read_text()
 GREETINGS = "/apis/example.com/v1/namespaces/default/greetings"
 
 
