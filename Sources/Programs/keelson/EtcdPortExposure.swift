@@ -101,7 +101,8 @@ final class EtcdPortExposure: Sendable {
       }
       let remedies = remedy + ", or --listen-client-urls on loopback"
       let problem = Problem(
-        .etcdUnauthenticated, .error, message, advice: "Use \(remedies). See docs/access.md.",
+        .etcdUnauthenticated, .error, message,
+        advice: "Use \(remedies). See docs/access/add-etcd-users.md.",
         details: [.init("urls", list), .init("try", remedies)])
       health.report([problem], from: .etcdPort)
     }

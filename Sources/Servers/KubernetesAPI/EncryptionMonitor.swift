@@ -181,7 +181,7 @@ public final class EncryptionMonitor: @unchecked Sendable {
         "a credential is encrypted now, but history and earlier backups have it in clear text",
         [
           .init("key", String(decoding: key, as: UTF8.self)),
-          .init("advice", "rotate it (docs/leaks.md)"),
+          .init("advice", "rotate it (docs/access/respond-to-a-leak.md)"),
         ]))
   }
 

@@ -107,7 +107,7 @@ struct PackageTests {
     }
     for (file, text) in [
       ("man/man1/keelson.1", #"\-\-data\-dir"#), ("man/man1/keelsonctl.1", #"\-\-endpoints"#),
-      ("doc/keelson/docs/certificates.md", "rotate-ca"),
+      ("doc/keelson/docs/access/manage-certificates.md", "rotate-ca"),
       ("man/man1/keelsonctl-kube-get.1", "keelsonctl kube get"),
       ("bash-completion/completions/keelsonctl", "snapshot"),
       ("zsh/site-functions/_keelsonctl", "snapshot"),
@@ -126,7 +126,7 @@ struct PackageTests {
       "man/man1/keelson.1.gz", "man/man1/keelsonctl.1.gz", "man/man1/keelsonctl-kube.1.gz",
       "bash-completion/completions/keelsonctl", "zsh/vendor-completions/_keelsonctl",
       "fish/vendor_completions.d/keelsonctl.fish", "doc/keelson/copyright",
-      "doc/keelson/keelson.cdx.json", "doc/keelson/docs/leaks.md",
+      "doc/keelson/keelson.cdx.json", "doc/keelson/docs/access/respond-to-a-leak.md",
       "doc/keelson/examples/manifests/20-config.yaml",
     ] { #expect(list.output.contains("/usr/share/\(file)\n"), "\(file)") }
   }

@@ -223,7 +223,7 @@ struct AccessTests {
       #expect(found.code == code && found.output.hasPrefix(text), "\(words): \(found)")
     }
 
-    // Follows docs/reference/access.md, "Keelson as an authorization webhook".
+    // Follows docs/reference/authentication.md, "Webhooks".
     let path = "/apis/authorization.k8s.io/v1/subjectaccessreviews"
     let other = try await office.welcome("api-server", path: path)
     let review =

@@ -26,7 +26,8 @@ struct CertificateRenewal: Sendable {
         "the CA of the Kubernetes API expires soon, and no certificate is valid for longer",
         metadata: [
           "days": "\(days)",
-          "advice": "check the clock; if it is right, replace the CA (docs/certificates.md)",
+          "advice":
+            "check the clock; if it is right, replace the CA (docs/access/manage-certificates.md)",
         ])
     }
   }
