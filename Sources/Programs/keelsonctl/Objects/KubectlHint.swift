@@ -31,6 +31,10 @@ enum KubectlHint {
 
   /// Returns what to do about an error of a command for objects, if its message does not say.
   static func advice(for message: String, about arguments: [String]) -> String? {
+    if arguments.starts(with: ["kube", "user"]), message.contains("is for another name") {
+      return "Add the server's name to --kube-cert-sans on each member, and restart the members."
+    }
+
     guard arguments.first == "kube", message.contains("etcdserver: user name is empty") else {
       return nil
     }

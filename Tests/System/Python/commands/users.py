@@ -3,13 +3,10 @@
 import json
 import re
 import unittest
-from pathlib import Path
 
 from harness import PEERS, PORTS, EnvtestFiles, Member, kubeconfig, until
 from proxies import Proxy
 from support import Commands
-
-GUIDE = Path(__file__).parents[4] / "docs/access.md"
 
 
 class Users(Commands):
@@ -35,11 +32,10 @@ class AtMember(Users):
         return self.ctl("users").stdout, objects, {file.name: file.read_text() for file in self.folder.glob("*.kubeconfig")}
 
     def test_guide(self):
-        section = GUIDE.read_text().partition("## Add a user")[2].partition("\n## ")[0]
-        session = re.findall(r"(?s)```console\n(.*?)```", section)[0]
-        for line, shown in re.findall(r"(?m)^\$ (.*)\n((?:[^$].*\n)*)", session):
-            result = self.command(line)
-            self.assertEqual(re.sub(r"\d+", "", result.stderr + result.stdout), re.sub(r"\d+", "", shown))
+        """guides/access.py runs the page. Here the store has a control plane node, which the label protects."""
+        self.command("kubectl label namespace shop pod-security.kubernetes.io/enforce=baseline")
+        self.assertNotIn("cluster-admin", self.plugin("user ann -n shop --clusterrole edit").stderr)
+        self.assertTrue(self.user_can("create deployments"))
         self.assertEqual(self.plugin("check-access").stdout, "No findings.\n")
         self.assertFalse(self.user_can("create deployments -n default"))
         self.assertEqual((self.folder / "ann.kubeconfig").stat().st_mode & 0o777, 0o600)
@@ -118,6 +114,9 @@ class AtMember(Users):
         written = self.plugin("user carol --out -").stdout
         self.assertIn(f'proxy-url: "{proxy.url}"', written)
         self.assertIn('tls-server-name: "localhost"', written)
+
+        self.command("kubectl config set-cluster keelson --tls-server-name store.example.test")
+        self.assertIn("--kube-cert-sans", self.plugin("user dave", code=2).stderr)
 
     def test_recorded_groups(self):
         self.ctl("user ann --group devs")
