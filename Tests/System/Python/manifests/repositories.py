@@ -1,4 +1,4 @@
-"""validate and check-access on Flux and Argo CD repositories: docs/validate.md."""
+"""validate and check-access on Flux and Argo CD repositories: docs/manifests/check-in-ci.md."""
 
 import json
 import os
