@@ -45,7 +45,7 @@ struct KnownDifference {
   /// The test that shows a difference which takes more than one request, with its file below `Tests`.
   var test: (file: String, name: String)?
 
-  /// The deliberate differences, worded as in docs/reference/kubernetes-api.md.
+  /// The deliberate differences, worded as in docs/reference/differences-from-kube-apiserver.md.
   static let deliberate = [
     KnownDifference(
       what:
@@ -60,7 +60,7 @@ struct KnownDifference {
       test: ("System/Python/review/custom_resources.py", "test_a_crd_is_stored_as_v1")),
     KnownDifference(
       what:
-        "an update that keeps an invalid part of a custom resource [passes in more cases](custom-resources.md#validation)",
+        "an update that keeps an invalid part of a custom resource passes in more cases",
       reason: "an object must always be able to lose its finalizers",
       test: (
         "System/Python/review/custom_resources.py",
@@ -68,7 +68,7 @@ struct KnownDifference {
       )),
     KnownDifference(
       what:
-        "a custom resource without finalizers can be deleted while [its conversion webhook](custom-resources.md#conversion) is down",
+        "a custom resource without finalizers can be deleted while its conversion webhook is down",
       reason: "an uninstall that removes the webhook first would otherwise never finish",
       test: (
         "KubernetesRules/RegistryTests/Requests/ConversionTests+Writes.swift",
@@ -84,7 +84,7 @@ struct KnownDifference {
       )),
     KnownDifference(
       what:
-        "[the audit log](../audit.md) never has the bodies of requests and responses for Secrets and ConfigMaps",
+        "the audit log never has the bodies of requests and responses for Secrets and ConfigMaps",
       reason: "a mistake in the policy then discloses no credentials",
       test: ("System/Python/review/admission.py", "test_a_rule_for_bodies_logs_none_of_a_configmap")
     ),

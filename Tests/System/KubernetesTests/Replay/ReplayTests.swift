@@ -135,7 +135,8 @@ struct ReplayTests {
   @Test("except for exactly the documented differences, with the documented reasons")
   func documents() throws {
     let page = try String(
-      contentsOfFile: Programs.packageRoot + "/docs/reference/kubernetes-api.md", encoding: .utf8)
+      contentsOfFile: Programs.packageRoot + "/docs/reference/differences-from-kube-apiserver.md",
+      encoding: .utf8)
     let table = try #require(page.firstRange(of: "| difference | reason |\n| --- | --- |\n"))
     let rows = page[table.upperBound...].split(separator: "\n", omittingEmptySubsequences: false)
       .prefix { $0.hasPrefix("|") }

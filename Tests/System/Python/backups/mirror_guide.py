@@ -1,4 +1,4 @@
-"""Runs the commands of docs/mirror.md, and its unit, beside a real etcd, kube-apiserver and kube-controller-manager."""
+"""Runs the commands of run-beside-etcd.md, and its unit, beside a real etcd, kube-apiserver and kube-controller-manager."""
 
 import base64
 import os
@@ -13,8 +13,10 @@ from harness import PEERS, PORTS, PROGRAMS, EnvtestFiles, Pair, Process, encrypt
 from mirror_case import KEELSONCTL, MirrorCase, State, read, read_copy, seconds, stamp
 
 ROOT = Path(__file__).parents[4]
-GUIDE = (ROOT / "docs/mirror.md").read_text()
-SETUP, SETTINGS = re.findall(r"(?s)```sh\n(.*?)```", GUIDE.partition("### Under systemd")[2].partition("\n## ")[0])
+GUIDE = (ROOT / "docs/control-plane/run-beside-etcd.md").read_text()
+KEY, FILE, _, SETTINGS = re.findall(r"(?s)```(?:sh|ini)\n(.*?)```", GUIDE.partition("## Start the mirror in a pod")[0])
+SETUP = f"{KEY}echo '{FILE}' >> /etc/keelson/mirror.env"
+TARGET = '--backup-target "$KEELSON_BACKUP_TARGET"'
 ROUNDS = 4 if os.environ.get("KEELSON_TEST_LONG") else 1
 SHOP = "/api/v1/namespaces/shop"
 APPS = "/apis/apps/v1/namespaces/shop"
@@ -32,8 +34,8 @@ class Guide(MirrorCase):
         self.replacements = {
             "/etc/": f"{self.folder}/etc/", "/var/lib/": f"{self.folder}/var/lib/", "/run/keelson-mirror": str(self.folder),
             "/usr/local/bin": str(PROGRAMS), "https://127.0.0.1:2379": self.source_url, ":2481": f":{next(PORTS)}",
-            "s3://backups/prod": self.target_url, "-g keelson": "", "systemctl": "true"}
-        self.commands = re.findall(r"(?m)^\$ (.*)", GUIDE)
+            "s3://backups/prod": self.target_url, "-g keelson": ""}
+        self.commands = re.findall(r"(?m)^\$ (?!curl)(.*)", GUIDE)
         self.states: list[State] = []
         self.start_cluster()
 
@@ -78,6 +80,7 @@ class Guide(MirrorCase):
         """Runs the command of the guide that has some words."""
         [line] = [line for line in self.commands if part in line]
         self.commands.remove(line)
+        line = line.replace(TARGET, f"{TARGET} --encryption-provider-config=/etc/kubernetes/encryption.yaml")
         return self.shell(SETTINGS + re.sub(r"\d{4}-\S+Z", moment, line))
 
     def start_unit(self, name: str, **more: str) -> Process:

@@ -1,4 +1,4 @@
-"""Executes docs/control-plane.md, with a real `kubeadm join`.
+"""Starts the new cluster of replace-kube-apiserver.md, with a real `kubeadm join`.
 
 The sandbox has no systemd, so this file also runs as `systemctl`, and starts what the units name.
 """
@@ -17,7 +17,7 @@ from manual import code_blocks
 from node import KUBELET, Node
 from processes import Daemon, get, log_tails, note, run, until, write
 
-PAGE = "docs/control-plane.md"
+PAGE = "docs/control-plane/replace-kube-apiserver.md"
 # The other settings are the cluster's.
 SANDBOX_SETTINGS = {name: value for name, value in KUBELET.items() if name not in ("clusterDNS", "clusterDomain", "rotateCertificates")}
 
@@ -61,7 +61,8 @@ def main() -> None:
     stand_in.chmod(0o755)
     os.environ.update(PATH=f"{stand_in.parent}:{os.environ['PATH']}", KEELSONCTL_DIAL_TIMEOUT="30s", KEELSONCTL_COMMAND_TIMEOUT="60s")
 
-    member = Daemon("keelson", *shlex.split(code_blocks(PAGE)["Start a member"][0]))
+    settings = dict(line.split("=", 1) for line in code_blocks(PAGE, "ini")["Start a member"][0].splitlines())
+    member = Daemon("keelson", "keelson", "--data-dir=/var/lib/control-plane", env=os.environ | settings)
     until("the member", lambda: "ready to serve client requests" in member.log.read_text())
     os.environ.pop("KUBECONFIG", None)
     printed = session("Start the controller manager and the scheduler", {}).split()[-5::2]
@@ -73,7 +74,7 @@ def main() -> None:
     # A privileged pod must not run in the sandbox, so the add-ons are only created.
     run("kubectl", "label", "namespace", "kube-system", "pod-security.kubernetes.io/enforce=baseline")
     run("kubectl", "cordon", sandbox.HOSTNAME)
-    session("Services and DNS", {})
+    session("Add Services and DNS", {})
     get("--namespace=kube-system", "daemonset/kube-proxy")
     assert get("--namespace=kube-system", "service/kube-dns")["spec"]["clusterIP"] in Path("/var/lib/kubelet/config.yaml").read_text()
 

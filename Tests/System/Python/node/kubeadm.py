@@ -1,4 +1,4 @@
-"""Runs `kubeadm init` on a node, with Keelson as its etcd and the configuration of docs/migrating.md."""
+"""Runs `kubeadm init` on a node, with Keelson as its etcd and the configuration of the guide."""
 
 import shutil
 from pathlib import Path
@@ -10,7 +10,7 @@ from node import KUBELET, VOLUME_PLUGINS, APIServer, Node
 from processes import Daemon, note, run, until, write
 from sandbox import ADDRESS
 
-PAGE, HEADING = "docs/migrating.md", "As kubeadm's etcd"
+PAGE, HEADING = "docs/control-plane/run-under-kube-apiserver.md", "Run as kubeadm's static pod"
 BUILD_COMMAND = code_blocks(PAGE)[HEADING][0]
 FILES = Path("/etc/kubernetes")
 

@@ -1,4 +1,4 @@
-"""Follows docs/mirror.md with the mirror's chart, in a cluster that kubeadm has created on a real etcd."""
+"""Follows run-beside-etcd.md with the mirror's chart, in a cluster that kubeadm has created on a real etcd."""
 
 import base64
 import json
@@ -14,7 +14,8 @@ from node import Node
 from processes import CHECKOUT, Daemon, get, kubectl, log_tails, note, run, until, write
 from sandbox import ADDRESS
 
-GUIDE = code_blocks("docs/mirror.md")
+GUIDE = code_blocks("docs/control-plane/run-beside-etcd.md")
+IN_A_POD = "Start the mirror in a pod"
 PEERS = Path(os.environ["KEELSON_PEERS"])
 PKI = Path("/etc/kubernetes/pki/etcd")
 ETCD = f"https://{ADDRESS}:2379"
@@ -68,7 +69,7 @@ def timelines() -> list[dict[str, list[dict[str, str]]]]:
 
 def await_backup(*words: str, exists: bool = True) -> None:
     """Waits until the newest state in the bucket has an object, or lacks it."""
-    listing = ["keelsonctl", "kube", "get", *words[:-1], "-o", "name", "--target", TARGET, "--key-file=mirror.key"]
+    listing = ["keelsonctl", "kube", "get", *words[:-1], "-o", "name", "--target", TARGET, f"--key-file={Path.home()}/mirror.key"]
     until(f"the backup of {words}", lambda: (f"/{words[-1]}\n" in run(*listing)) == exists)
 
 
@@ -94,7 +95,7 @@ def check_undo() -> None:
     await_backup("namespaces", "shop", exists=False)
     write("encryption.yaml", {"apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration",
                               "resources": [{"resources": ["secrets"], "providers": [{"identity": {}}]}]})
-    recipe("Bringing objects back")
+    recipe(IN_A_POD, 2)
     assert get("namespace/shop")["metadata"]["uid"] == uid
     assert base64.b64decode(get("secret/password", "--namespace=shop")["data"]["text"]) == b"swordfish"
     assert len(timelines()) == 1
@@ -120,15 +121,15 @@ def main() -> None:
     try:
         etcd = start_cluster()
         start_bucket()
-        recipe("In a pod")
-        until("the first drill", lambda: "Last drill: passed" in recipe("In a pod", 1))
+        recipe(IN_A_POD)
+        until("the first drill", lambda: "Last drill: passed" in recipe(IN_A_POD, 1))
         check_undo()
         check_other_distributions()
 
         note("the cluster is gone")
         await_backup("secrets", "--namespace=shop", "password")
         etcd.stop()
-        recipe("Going back with the whole cluster")
+        recipe("Restore the whole etcd")
         assert "secret/password" in run("keelsonctl", "kube", "get", "secrets", "--namespace=shop", "-o", "name", "--snapshot=newest.db")
         note("done")
     except Exception:

@@ -121,7 +121,7 @@ def trust_bundle(site: Site) -> None:
 
 @step()
 def proxying(site: Site) -> None:
-    """docs/control-plane.md."""
+    """docs/reference/differences-from-kube-apiserver.md, "Nodes"."""
     server = site.cluster.follower().url
     streams.check(server)
     autoscaling.check(server)
@@ -129,13 +129,13 @@ def proxying(site: Site) -> None:
 
 @step()
 def failed_rollout(site: Site) -> None:
-    """docs/import.md, "Waiting for the result"."""
+    """docs/manifests/apply-and-roll-back.md, "Wait until the release is ready"."""
     rollout.check(site.api.admin_kubeconfig)
 
 
 @step()
 def rolling_restart(site: Site) -> None:
-    """docs/clusters.md, "Rolling upgrade"."""
+    """docs/operate/upgrade.md."""
     for member in sorted(site.cluster.members, key=Member.is_leader):
         member.stop()
         member.start()
@@ -154,7 +154,7 @@ def killed_leader(site: Site) -> None:
 
 @step(interrupts_api=True)
 def lost_disk(site: Site) -> None:
-    """docs/clusters.md, "A new disk"."""
+    """docs/operate/recover-a-cluster.md, "Replace a lost disk"."""
     member = site.cluster.follower()
     member.kill()
     shutil.rmtree(member.data)
@@ -163,7 +163,7 @@ def lost_disk(site: Site) -> None:
 
 @step()
 def new_ca(site: Site) -> None:
-    """docs/certificates.md, "Replacing the CA of the Kubernetes API"."""
+    """docs/access/manage-certificates.md, "Replace the cluster CA"."""
     old = site.api.ca_file.read_text()
     site.kube("rotate-ca")
     until("the new CA", lambda: all(member.ca_file.read_text() != old for member in site.cluster.members))
@@ -196,7 +196,7 @@ def new_ca(site: Site) -> None:
 
 @step()
 def new_token_key(site: Site) -> None:
-    """docs/access.md. The resident keeps its token from the old key."""
+    """docs/access/manage-certificates.md. The resident keeps its token from the old key."""
     def key_id() -> str:
         return json.loads(base64.urlsafe_b64decode(kubectl("create", "token", "reader").split(".")[0] + "=="))["kid"]
 
@@ -207,7 +207,7 @@ def new_token_key(site: Site) -> None:
 
 @step()
 def new_encryption_key(site: Site) -> None:
-    """docs/encryption.md, "Rotating a key"."""
+    """docs/access/encrypt-secrets.md, "Rotate the key"."""
     def reloads(member: Member) -> int:
         return member.log.read_text().count("the encryption configuration is reloaded")
 
@@ -227,7 +227,7 @@ def new_encryption_key(site: Site) -> None:
 
 @step(interrupts_api=True)
 def restore(site: Site) -> None:
-    """docs/backups.md, "I lost the cluster". The node has seen later changes, and must forget them."""
+    """docs/operate/restore-a-backup.md. The node has seen later changes, and must forget them."""
     until("the pods of earlier steps to go", lambda: len(get("pods")["items"]) == 1)
     revision = int(site.cluster.leader().call("GET", "/api/v1/namespaces")["metadata"]["resourceVersion"])
     address = site.workload.start("undone")

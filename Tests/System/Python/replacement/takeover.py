@@ -1,4 +1,4 @@
-"""Moves a cluster from a real etcd and kube-apiserver to Keelson and back, as docs/migrating.md describes."""
+"""Moves a cluster from a real etcd and kube-apiserver to Keelson and back, with tokens, Secrets, Services and a Helm release."""
 
 import base64
 import ipaddress
