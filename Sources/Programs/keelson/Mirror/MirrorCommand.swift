@@ -191,6 +191,10 @@ struct MirrorCommand {
       It only reads the etcd. It repeats each change in a copy in its data directory, and backs that up.
       You can also set each flag with an environment variable: for --data-dir, it is KEELSON_DATA_DIR.
 
+      The copy has all Secrets, so it listens only on a socket: 'keelsonctl status --endpoints
+      unix://DATA-DIR/copy.sock' shows its lag. /readyz?include=mirror fails until the first backup, and
+      while the copy is behind.
+
       Source:
 
       """

@@ -46,7 +46,7 @@ struct UnusedEtcd: Sendable {
     }
     throw KubernetesError(
       "\(servers) holds a cluster under \(prefix), which Keelson would not serve under the name kube-apiserver."
-        + " To take it over, see docs/migrating.md")
+        + " To take it over, see docs/control-plane/replace-kube-apiserver.md")
   }
 
   private func hasCluster() async throws(KeelsonError) -> Bool {

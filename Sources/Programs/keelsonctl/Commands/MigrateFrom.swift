@@ -19,10 +19,14 @@ struct MigrateFrom: AsyncParsableCommand {
 
       Stop all clients of the old store before the command exits. It does not copy what they \
       write later. It waits for a kube-apiserver that is still registered there, unless --quiet is \
-      0s, but it cannot see other idle clients.
+      0s, but it cannot see other idle clients. For a kube-apiserver with another --etcd-prefix or \
+      --endpoint-reconciler-type, give --quiet 15s. If the old store is slow, raise --command-timeout.
+
+      If clients already use the new store, 'make-mirror --rev' copies the writes that came too late. \
+      It does not copy leases, so copy keys that have a lease with 'put'.
 
       The new store has its own revisions. Passwords cannot be copied: set each one with \
-      'keelsonctl user passwd'.
+      'keelsonctl user passwd'. Create users without a password again, with 'user add --no-password'.
 
       The new store must be empty. With --overwrite it need not be: the command then makes its \
       keys equal to the old one's, and deletes those that the old one does not have. So you can \

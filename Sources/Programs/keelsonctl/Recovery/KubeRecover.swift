@@ -18,6 +18,11 @@ struct KubeRecover: AsyncParsableCommand {
       A namespace returns with its contents, and a CRD with its custom resources. Events and \
       Leases are left out. The command shows what it would do, and asks first.
 
+      Of several objects with one name, the one that was deleted last returns. Token Secrets do not \
+      return with their ServiceAccount, nor Endpoints with their Service, so name them too. For \
+      contents that were deleted before their namespace, give --at. A PersistentVolume returns with \
+      the reclaim policy Retain.
+
       It uses the store's history since the last compaction. For older states, give --from-backups. \
       The objects are written as they were stored, without admission. If an object \
       cannot be recovered, the command writes the others, and the exit code is 1. If owners return with \
