@@ -33,7 +33,8 @@ struct ArchiveSupervisor {
   private static func problem(_ error: String) -> Problem {
     Problem(
       .backupKeyMismatch, .error, "this member lacks the key of its cluster's backups",
-      advice: "It backs up nothing while it leads. Give all members the same --backup-key-file.",
+      advice: "It backs up nothing while it leads. Give all members the same --backup-key-file."
+        + " If the key is lost, so are the backups: choose another target or prefix.",
       details: [.init("error", error)])
   }
 

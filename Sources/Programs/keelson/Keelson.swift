@@ -203,7 +203,7 @@ extension ServerSettings {
   }
 }
 
-/// Prints a line to standard error and exits.
+/// Prints a line to standard error and exits. The code is 2 for a wrong flag, and 1 for other errors.
 func fail(_ message: String, code: Int32) -> Never {
   StandardError.stopBlocking()
   var line = message + "\n"

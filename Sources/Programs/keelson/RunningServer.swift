@@ -61,6 +61,7 @@ struct RunningServer: Sendable {
       eventLoops: ResourceLimits.present.threads,
       heldBytes: min(TransportLimits.heldResponseBytes, memory / 8),
       requestBytes: min(TransportLimits.heldRequestBytes, memory / 16),
+      // This bounds the responses of the JSON gateway that are being built or sent.
       wholeResponseBytes: memory * 3 / 16,
       metrics: transport)
     configuration.onRemoved = {

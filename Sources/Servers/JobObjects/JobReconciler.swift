@@ -28,6 +28,7 @@ struct JobReconciler {
 
   /// The label of the objects that this controller creates. They are records, and never requests.
   private static let timelineLabel = "keelson.dev/timeline"
+  /// The number of scheduled drills that stay as objects. Those that users have requested are never deleted.
   private static let drillsKept = 5
   private static let noTarget = "the members have no --backup-target"
 

@@ -4,6 +4,9 @@ internal import Synchronization
 
 /// The file that records how far the log is synced. It has two slots in separate blocks, written alternately, so a torn
 /// write leaves the previous record intact.
+///
+/// If only the end of a log is damaged, and no majority can repair it, an operator may remove this file. The member then
+/// starts without its latest writes. That does not help if the engine has those writes, as after a clean stop.
 final class SyncMarkFile: Sendable {
   private struct State {
     var file: (any File)?

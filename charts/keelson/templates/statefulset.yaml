@@ -12,6 +12,8 @@ spec:
   replicas: {{ .Values.replicaCount }}
   # The first members wait for each other. It cannot be changed later, so it is the same for one member.
   podManagementPolicy: Parallel
+  {{- /* With the feature gate MaxUnavailableStatefulSet, an unready pod holds up rollouts and rollbacks until it is deleted.
+  Turning encryption on leaves the old pods unready until their turn, so delete those one at a time. */}}
   updateStrategy:
     type: RollingUpdate
   selector:

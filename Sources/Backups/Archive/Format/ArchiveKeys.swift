@@ -53,6 +53,7 @@ public struct ArchiveKeys: Sendable {
   package var ids: [String] { all.map(\.id.hexadecimal) }
 
   /// Whether these keys may add to a timeline that has a key. Any may follow none, which turns encryption on.
+  /// Turning it off takes another target or prefix.
   package func canContinue(after keyID: String) -> Bool { keyID.isEmpty || ids.contains(keyID) }
 
   /// Returns the fingerprint in an object's header: empty without encryption, and nil without a header.

@@ -9,6 +9,7 @@ internal import Synchronization
 /// The sealed segments that wait for their upload, in order.
 ///
 /// A single one stays in memory. If more wait, all go to disk, where they outlast compactions and a restart.
+/// A new leader lacks this spool, and has only the store's history.
 final class SegmentSpool: Sendable {
   struct Item {
     var timeline: TimelineID

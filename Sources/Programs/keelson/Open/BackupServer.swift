@@ -16,6 +16,9 @@ internal import KeelsonPrimitives
 /// A member in memory, with only a read-only Kubernetes API on a free loopback port.
 ///
 /// Unlike `RunningServer`, it starts no peers, jobs, controllers or etcd API.
+///
+/// It calls no conversion webhook, so a custom resource comes in its stored version, with the columns and field selectors
+/// of the requested one. Only its own tables count ages from the backup's moment: `kubectl describe` counts from now.
 struct BackupServer: Sendable {
   /// The path of the only credentials that this server accepts.
   let kubeconfig: String

@@ -106,7 +106,8 @@ final class KeyCheck {
       let refusal = Failure(
         .error,
         "\(problem)\nNothing was restored. Add the missing keys to the file: a member's machine may"
-          + " have a newer one. --skip-key-check restores without them.")
+          + " have a newer one. --skip-key-check restores without them. In a pod, set"
+          + " KEELSONCTL_SKIP_KEY_CHECK=true instead.")
       failure = refusal
       throw refusal
     }

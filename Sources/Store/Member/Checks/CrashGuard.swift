@@ -24,8 +24,13 @@ package struct CrashGuard: Sendable {
   private init(suffix: String) { self.suffix = Bytes(suffix.utf8) }
 
   package static let controller = CrashGuard(suffix: "")
+  /// Compiling a CRD's schema. A skipped CRD is not served, and policies with it as `paramKind` deny.
   package static let schema = CrashGuard(suffix: " (schema)")
   /// Loading an object into an index or a cache.
+  ///
+  /// A skipped policy, binding or webhook configuration fails all writes but its repair with 503, whatever its
+  /// `failurePolicy`. A role, pod or APIService grants or serves nothing, a Service or its range stops the allocation of
+  /// addresses, and `--manifests-dir` is not applied until it changes.
   package static let load = CrashGuard(suffix: " (load)")
 
   /// The keys that are skipped until the process ends, as the file spells them.

@@ -76,6 +76,8 @@ struct AutoCompactor {
     revisionOlderThan: (Duration) -> Revision?
   ) -> Revision? {
     if policy != lastPolicy { (lastPolicy, nextScheduled) = (policy, now) }
+    // As in etcd, the periodic mode compacts once an hour, and the mode `revision` every five minutes. The adaptive
+    // mode does so every five minutes too. A shorter retention is its own interval.
     let interval: Int64
     let revision: Revision?
     switch policy ?? mode {
@@ -106,6 +108,7 @@ struct AutoCompactor {
     let (budget, memoryUsage) = (budget(live: live), memoryUsage(sizes, live: live))
     guard history - exempt > budget || memoryUsage > 1 else { return nil }
 
+    // Going down to three quarters of a budget keeps the next write from causing another compaction.
     let kept = min(
       Double(exempt) + Double(budget) * 0.75, Double(history) * 0.75 / max(0.75, memoryUsage))
     // Without old versions, the history consists of the tombstones at the compacted revision.
@@ -119,8 +122,8 @@ struct AutoCompactor {
     return revision
   }
 
-  /// Estimates the memory of history, as a fraction of its budget. Old values are only on disk, but
-  /// each old version has bookkeeping, and deleted keys stay in the index.
+  /// Estimates the memory of history, as a fraction of its budget, which is an eighth of the memory. Old
+  /// values are only on disk, but each old version has bookkeeping, and deleted keys stay in the index.
   private func memoryUsage(_ sizes: StoreStatistics, live: Int64) -> Double {
     let available = Double(memory.memoryBytes.load(ordering: .relaxed))
     let versions = sizes.olderVersions * Self.overheadBytes

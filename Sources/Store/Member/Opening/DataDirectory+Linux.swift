@@ -42,6 +42,7 @@ private final class RocksEngineFactory: EngineFactory {
 
   private var options: RocksEngine.Options {
     var options = RocksEngine.Options()
+    // The cache and the memtables take up to 185 MiB. That shrinks below 2 GiB of memory, to 40 MiB with 512 MiB.
     let memory = ResourceLimits.present.budgetBytes
     options.blockCacheBytes = min(cacheBytes, memory / 16)
     options.memtableBytes = min(options.memtableBytes, max(4 << 20, memory / 64))
