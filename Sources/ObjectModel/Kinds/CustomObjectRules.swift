@@ -20,10 +20,7 @@ public struct CustomObjectRules {
     subresource: ByteString? = nil
   ) -> [FieldError] {
     let rules = CustomObjectRules(type: type, schema: schema, isStatus: subresource == "status")
-    var content = rules.contentErrors(in: object, replacing: existing)
-    if !content.isEmpty, let existing, rules.areInherited(content, by: object, from: existing) {
-      content = []
-    }
+    var content = rules.newContentErrors(in: object, replacing: existing)
     content += BackupScheduleRules.errors(in: object, replacing: existing, type)
     let errors = ObjectRules.errors(in: object, replacing: existing, type, schema) + content
     guard let expressions = schema.contents.rules else { return errors }
@@ -34,6 +31,21 @@ public struct CustomObjectRules {
       "some validation rules were not checked because the object was invalid; correct the "
       + "existing errors to complete validation"
     return errors + [.invalid("<nil>", nil, skipped)]
+  }
+
+  /// Returns the errors that the stored object does not excuse.
+  private func newContentErrors(in object: Value, replacing existing: Value?) -> [FieldError] {
+    guard let existing else { return contentErrors(in: object, replacing: nil) }
+
+    // The request chooses the `apiVersion`, and the stored object was only converted to it.
+    if !isStatus, let rule = schema.structural?.property("apiVersion"),
+      let apiVersion = object["apiVersion"], !rule.errors(in: apiVersion).isEmpty
+    {
+      return contentErrors(in: object, replacing: existing.with("apiVersion", nil))
+    }
+
+    let errors = contentErrors(in: object, replacing: existing)
+    return errors.isEmpty || areInherited(errors, by: object, from: existing) ? [] : errors
   }
 
   private func contentErrors(in object: Value, replacing existing: Value?) -> [FieldError] {

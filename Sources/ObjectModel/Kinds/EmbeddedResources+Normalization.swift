@@ -22,4 +22,29 @@ extension EmbeddedResources {
       return resource.with("metadata", ObjectDefaults.normalized(known, metadataType))
     }
   }
+
+  /// Drops the unknown and mistyped fields from a stored object's own metadata, which a client of the etcd API can
+  /// write. One such field would keep typed clients from decoding the whole list, and the object from being updated.
+  static func withUsableMetadata(_ object: Value) -> Value {
+    guard let metadata = object["metadata"]?.object, !metadata.members.allSatisfy(isUsable) else {
+      return object
+    }
+
+    var usable = Value.Object(inOrder: metadata.members.filter(isUsable))
+    if metadata["generation"] != nil, usable["generation"] == nil {
+      usable["generation"] = 1
+    }
+    return object.with("metadata", .object(usable))
+  }
+
+  /// Looks as deep as `StructuralSchema.skipUnchanged` does, because every read pays for it.
+  private static func isUsable(_ member: Value.Object.Member) -> Bool {
+    guard let type = metadataType.type(ofField: member.name) else { return false }
+
+    return switch (type, member.value) {
+    case (.time, .string), (.list(.structure), .array): true
+    case (_, .null): member.name != "generation"
+    default: isWellFormed(member.value, type)
+    }
+  }
 }

@@ -10,7 +10,7 @@ extension ResourceType {
   public func normalized(stored object: Value) -> Value {
     guard let schema = storedSchema(GenericObject(object).apiVersion) else { return object }
     let defaulted = WorkBudget.presenting { schema.defaulted(schema.pruned(object)) }
-    return EmbeddedResources.normalized(defaulted, schema)
+    return EmbeddedResources.withUsableMetadata(EmbeddedResources.normalized(defaulted, schema))
   }
 
   /// Converts a custom resource without a webhook: it changes the `apiVersion`, and prunes what that version lacks.

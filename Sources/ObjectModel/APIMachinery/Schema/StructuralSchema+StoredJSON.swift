@@ -45,7 +45,8 @@ extension StructuralSchema {
       }
       if "metadata".equals(bytes.span, in: name) {
         return declared?.hasDefaults != true
-          && (isEmbeddedResource ? Self.skipPlainMetadata(&scanner, bytes) : scanner.skipValue())
+          && (isEmbeddedResource
+            ? Self.skipPlainMetadata(&scanner, bytes) : Self.skipUsualMetadata(&scanner, bytes))
       }
     }
     // A name with an escape sequence may be that of a property, or one of the three above.
@@ -72,6 +73,34 @@ extension StructuralSchema {
         }
       // An empty string or map would be omitted.
       return isPlain && scanner.offset - start > 2
+    }
+  }
+
+  /// Skips the metadata of a whole object if its fields have the names and types that servers write.
+  private static func skipUsualMetadata(_ scanner: inout JSONScanner, _ bytes: Bytes) -> Bool {
+    scanner.skipMembers { scanner, name in
+      func named(_ wanted: ByteString) -> Bool { wanted.equals(bytes.span, in: name) }
+
+      switch scanner.next() {
+      case UInt8(ascii: "\""):
+        let isText =
+          named("name") || named("namespace") || named("uid") || named("creationTimestamp")
+          || named("generateName") || named("deletionTimestamp") || named("resourceVersion")
+          || named("selfLink")
+        return isText && scanner.skipValue()
+      case UInt8(ascii: "{"):
+        return (named("labels") || named("annotations"))
+          && scanner.skipMembers { scanner, _ in skipText(&scanner) }
+      case UInt8(ascii: "["):
+        if named("finalizers") { return scanner.skipElements { skipText(&$0) } }
+        return (named("managedFields") || named("ownerReferences")) && scanner.skipValue()
+      case UInt8(ascii: "n"): return named("creationTimestamp") && scanner.skipValue()
+      default:
+        let start = scanner.offset
+        let digits = UInt8(ascii: "0")...UInt8(ascii: "9")
+        return (named("generation") || named("deletionGracePeriodSeconds")) && scanner.skipValue()
+          && bytes[start..<scanner.offset].allSatisfy(digits.contains)
+      }
     }
   }
 

@@ -134,11 +134,11 @@ struct ResponseEncoderTests {
     var record = try Samples.record(Samples.gadget)
     let deep = ByteString(repeating: "[", count: 95) + ByteString(repeating: "]", count: 95)
     record.value = Bytes(
-      #"{"apiVersion":"shop.example/v1","kind":"Gadget","metadata":{"a":1,"a":2,"x":\#(deep)}}"#
+      #"{"apiVersion":"shop.example/v1","kind":"Gadget","metadata":{"uid":"a","uid":"b","managedFields":\#(deep)}}"#
         .utf8)
     let received = try Self.writer("gadgets.shop.example", ResponseFormat(.yaml)).responseBody(
       record)
-    #expect(text(received).contains("metadata:\n  a: 2\n"))
+    #expect(text(received).contains("\n  uid: b\n"))
   }
 
   @Test("pass custom resources through, in each version")

@@ -81,6 +81,30 @@ class CustomResources(Case):
         del stored["metadata"]["finalizers"]
         self.assertEqual(self.member.status(THINGS + "/a", "PUT", stored), 200)
 
+    def test_malformed_stored_metadata_is_not_served_and_blocks_no_update(self):
+        self.member.create(CRDS, crd(OPEN))
+        usable = {"name": "a", "namespace": "default", "uid": "1", "labels": {"a": "b"}, "generation": 1}
+        for flaw in [{"generation": None}, {"generation": 1.5}, {"annotations": {"a": 1}}, {"unknown": "u"}, {"finalizers": [1]}]:
+            self.member.ctl("put", "/registry/example.test/things/default/a", json.dumps(thing(metadata=usable | flaw)))
+            for served in (self.member.get(THINGS + "/a"), *self.member.get(THINGS)["items"]):
+                del served["metadata"]["resourceVersion"]
+                self.assertEqual(served["metadata"], usable)
+            self.member.must("PATCH", THINGS + "/a", {"size": 1})
+
+    def test_a_rule_for_the_api_version_is_not_ratcheted(self):
+        definition = crd({"type": "object", "properties": {"apiVersion": {"type": "string", "pattern": "/v1$"}}})
+        versions = definition["spec"]["versions"]
+        versions.append(versions[0] | {"name": "v2", "storage": False})
+        self.member.create(CRDS, definition)
+        self.member.create(THINGS, thing())
+
+        patch = {"metadata": {"labels": {"a": "b"}}}
+        status, result = self.member.call("PATCH", THINGS.replace("/v1/", "/v2/") + "/a", patch)
+
+        self.assertEqual(status, 422, result)
+        self.assertEqual([cause["field"] for cause in result["details"]["causes"]], ["apiVersion"])
+        self.member.must("PATCH", THINGS + "/a", patch)
+
     def test_a_crd_from_before_pruning_prunes_nothing(self):
         schema = {"openAPIV3Schema": {"properties": {"known": {"type": "string"}}}}
         spec = crd(OPEN)["spec"] | {"versions": [{"name": "v1", "served": True, "storage": True}], "validation": schema}
