@@ -509,7 +509,7 @@ let package = Package(
       ]),
     module(
       "Servers/KubernetesAuthentication",
-      [
+      nio + [
         "APIMachinery", "Authentication", "Authorization", "Certificates", "Documents", "Encoding",
         "Encryption", "Environment", "HTTPServer", "HTTPTransport", "Identity", "KubernetesCaches",
         "KubernetesMetrics", "KubernetesRuntime", "LinuxEnvironment", "MVCC", "Member",

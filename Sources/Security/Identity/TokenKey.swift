@@ -4,7 +4,11 @@ public import KeelsonPrimitives
 /// A token issuer's key (JWK, RFC 7517). It verifies tokens, and signs them if it is private.
 public struct TokenKey: Sendable {
   /// The key ID (`kid`), if any.
-  public let id: ByteString?
+  public private(set) var id: ByteString?
+  /// The hash of the public key, which tells apart keys that were given the same ID.
+  package let digest: ByteString
+  /// Whether the issuer's key set lists the key.
+  package var isPublished = true
   /// The key, loaded once per accepted algorithm.
   private let keys: [(method: SigningMethod, key: SigningKey)]
 
@@ -52,7 +56,21 @@ public struct TokenKey: Sendable {
       )
     }
     keys = [found]
-    id = ByteString(decoding: Base64.urlEncoded(sha256(found.key.publicKey)))
+    digest = Self.digest(of: found.key)
+    id = digest
+  }
+
+  private static func digest(of key: SigningKey) -> ByteString {
+    ByteString(decoding: Base64.urlEncoded(sha256(key.publicKey)))
+  }
+
+  /// Loads a public key of an external signer, which chooses the ID.
+  /// - Parameter information: a DER `SubjectPublicKeyInfo`.
+  package init(publicKey information: Bytes, id: ByteString) throws(IdentityError) {
+    try self.init { method throws(IdentityError) in
+      try SigningKey(publicKey: information, method: method, name: "")
+    }
+    self.id = id
   }
 
   /// The name of the signing algorithm, such as `RS256`.
@@ -71,7 +89,7 @@ public struct TokenKey: Sendable {
 
   /// The public key as a JWK in JSON; nil if it has no ID.
   public var webKey: String? {
-    guard let (method, key) = keys.first, let id else { return nil }
+    guard let (method, key) = keys.first, let id = id.map(Self.escaped) else { return nil }
     func text(_ number: some Sequence<UInt8>) -> String {
       String(decoding: Base64.urlEncoded(Bytes(number)), as: UTF8.self)
     }
@@ -84,6 +102,14 @@ public struct TokenKey: Sendable {
     return
       #"{"use":"sig","kty":"EC","kid":"\#(id)","crv":"P-\#(method.curveBits)","alg":"\#(method.name)","#
       + #""x":"\#(text(point.prefix(method.numberBytes)))","y":"\#(text(point.suffix(method.numberBytes)))"}"#
+  }
+
+  /// Escapes a key ID for a JSON string.
+  private static func escaped(_ id: ByteString) -> String {
+    String(id).unicodeScalars.map { scalar in
+      guard scalar.value < 32 || scalar == "\"" || scalar == "\\" else { return String(scalar) }
+      return "\\u00" + (scalar.value < 16 ? "0" : "") + String(scalar.value, radix: 16)
+    }.joined()
   }
 
   // MARK: External keys
@@ -108,7 +134,8 @@ public struct TokenKey: Sendable {
     keys = methods.compactMap { method in
       (try? SigningKey(publicKey: information, method: method, name: "")).map { (method, $0) }
     }
-    if keys.isEmpty { return nil }
+    guard let first = keys.first else { return nil }
+    digest = Self.digest(of: first.key)
     id = members["kid"]
   }
 

@@ -18,6 +18,8 @@ public struct AuthenticationOptions: Sendable {
   public var anonymous = Anonymous.restricted
   /// Token keys from files. A private key signs in place of the stored ones, and the others only verify.
   public var tokenKeys: [TokenKey] = []
+  /// Signs in place of any private key.
+  package var externalSigner: ExternalSigner?
   package var frontProxy: FrontProxyAuthenticator?
   public var tokenRules = TokenRules()
   /// The trusted OIDC issuers.

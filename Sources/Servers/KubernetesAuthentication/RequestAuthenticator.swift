@@ -41,7 +41,11 @@ package final class RequestAuthenticator: Sendable {
     self.readers = readers
     self.metrics = metrics
     audiences = configuration.tokenRules.audiences
-    keyring = TokenKeyring(member, store, fixed: configuration.tokenKeys)
+    keyring = TokenKeyring(
+      member, store, fixed: configuration.tokenKeys, signer: configuration.externalSigner)
+    if let signer = configuration.externalSigner {
+      metrics.followSignerKeys { [weak signer] in signer?.keySet.timestamp }
+    }
     certificates = ClientCertificates(store)
     revoked = RevokedCredentials(member.store)
     accounts = ServiceAccountTokens(configuration.tokenRules, keyring, store, metrics)
@@ -240,7 +244,7 @@ package final class RequestAuthenticator: Sendable {
     // Wait for a read barrier: another member may just have created the service account and signed the token.
     member.linearizableRead { result in
       if case .failure(let error) = result { return completion(.failure(APIError(error))) }
-      last()
+      self.keyring.fetchKey(of: token, completion: last)
     }
   }
 

@@ -15,7 +15,7 @@ internal import KeelsonSerialization
 final class ServiceAccountTokens: Sendable {
   private struct Verified: Sendable {
     let claims: ServiceAccountClaims
-    let keyID: ByteString?
+    let keyDigest: ByteString
     /// The store keys of the objects that the token is bound to.
     let requiredKeys: [Bytes]
     var requester: UserInfo
@@ -56,7 +56,9 @@ final class ServiceAccountTokens: Sendable {
   {
     do throws(APIError) {
       guard let keys = isFinalAttempt ? try keyring.refresh() : keyring.current else { return nil }
-      if var cached = verified.finding(for: text), keys.contains(where: { $0.id == cached.keyID }) {
+      if var cached = verified.finding(for: text),
+        keys.contains(where: { $0.digest == cached.keyDigest })
+      {
         return try review(text, &cached, for: audiences, isFinalAttempt: isFinalAttempt)
       }
       guard let token = JSONWebToken(Bytes(text.utf8), bytesMax: KubernetesLimits.bearerTokenBytes)
@@ -73,7 +75,7 @@ final class ServiceAccountTokens: Sendable {
       guard let claims = ServiceAccountClaims(token.claims), rules.accepts(issuer: claims.issuer)
       else { return .unauthenticated("service account token claims could not be validated") }
       var new = Verified(
-        claims: claims, keyID: key.id.map(ByteString.init), requiredKeys: claims.requiredKeys,
+        claims: claims, keyDigest: key.digest, requiredKeys: claims.requiredKeys,
         requester: claims.requester)
       return try review(text, &new, for: audiences, isFinalAttempt: isFinalAttempt)
     } catch {

@@ -8,6 +8,12 @@ package final class AuthenticationMetrics: Sendable {
   private let failures = Atomic<Int>(0)
   private let valid = Atomic<Int>(0)
   private let stale = Atomic<Int>(0)
+  private let signerKeysTime = Mutex<(@Sendable () -> Double?)?>(nil)
+
+  /// - Parameter timestamp: returns when the external signer has read the keys that are in use.
+  package func followSignerKeys(_ timestamp: @escaping @Sendable () -> Double?) {
+    signerKeysTime.withLock { $0 = timestamp }
+  }
 
   package func note(isSuccess: Bool) {
     if isSuccess {
@@ -25,6 +31,14 @@ package final class AuthenticationMetrics: Sendable {
   }
 
   func register(in registry: MetricRegistry) {
+    registry.collected(
+      "apiserver_externaljwt_fetch_keys_data_timestamp",
+      help: "Unix time at which the external signer of tokens read the keys that are in use.",
+      isCounter: false
+    ) { [self] in
+      guard let timestamp = signerKeysTime.withLock({ $0 })?() else { return [] }
+      return [([], timestamp)]
+    }
     registry.collected(
       "authentication_attempts",
       help: "Requests to the Kubernetes API, by the result of their authentication.",

@@ -220,12 +220,8 @@ struct ObjectServer: MemoryDriver {
     let account = ResourceType.serviceAccounts.key(namespace: path.namespace, name: path.name ?? "")
     let prepared = try tokenRequest.prepared(
       tokenRequest.defaulted(body.object), for: records[account])
-    let (received, warnings) = try tokenRequest.response(to: prepared) { key throws(APIError) in
-      records[key]
-    } sign: { _ throws(APIError) in
-      "<token>"
-    }
-    return Outcome(status: 201, received: received, warnings: warnings)
+    let grant = try tokenRequest.grant(prepared) { key throws(APIError) in records[key] }
+    return Outcome(status: 201, received: grant.response(with: "<token>"), warnings: grant.warnings)
   }
 
   private mutating func applyCommand(

@@ -15,7 +15,7 @@ struct ReplacementTests {
     "with a member, or under the name kube-apiserver",
     arguments: [
       "credentials", "settings", "clients", "problems", "standalone", "export", "shortcuts",
-      "operators",
+      "operators", "signer",
     ])
   func script(_ name: String) async throws { try await runScript(name) }
 

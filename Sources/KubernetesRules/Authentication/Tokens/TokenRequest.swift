@@ -24,7 +24,6 @@ public struct TokenRequest: Sendable {
   private static let defaultSeconds: Int64 = 3_600
   /// The lifetime that injected pod tokens request. It is extended to a year for clients that never reload their token.
   private static let podSeconds: Int64 = 3_607
-  private static let extendedSeconds: Int64 = 365 * 86_400
 
   public init(
     _ account: ByteString, in namespace: ByteString, options: WriteOptions, rules: TokenRules,
@@ -78,13 +77,23 @@ public struct TokenRequest: Sendable {
     Object(request).spec[\.expirationSeconds]?.integerValue ?? Self.defaultSeconds
   }
 
-  /// Returns a `prepared` request with the issued token, and the warnings for the response.
+  /// A granted request whose token is not signed yet.
+  public struct Grant: Sendable {
+    /// The claims to sign, as JSON.
+    public let claims: Bytes
+    public let warnings: [ByteString]
+    fileprivate let object: Value
+
+    public func response(with token: ByteString) -> Value {
+      Object(object).changed { $0.status.token = token }.raw
+    }
+  }
+
+  /// Decides the claims of the token for a `prepared` request.
   /// - Parameter read: returns the record at a key.
-  /// - Parameter sign: turns JSON claims into a signed token.
-  public func response(
-    to request: Value, read: (Bytes) throws(APIError) -> StoredRecord?,
-    sign: (Bytes) throws(APIError) -> ByteString
-  ) throws(APIError) -> (response: Value, warnings: [ByteString]) {
+  public func grant(
+    _ request: Value, read: (Bytes) throws(APIError) -> StoredRecord?
+  ) throws(APIError) -> Grant {
     var spec = Object(request).spec
     var claims = ServiceAccountClaims(
       issuer: rules.issuers[0], audiences: spec.audiences.strings,
@@ -103,14 +112,14 @@ public struct TokenRequest: Sendable {
     {
       claims.renewal = claims.end
       // The extended lifetime is not limited by `secondsMax`.
-      claims.end = stamp.seconds + Self.extendedSeconds
+      claims.end = stamp.seconds + rules.extendedSeconds
     }
     spec.expirationSeconds = granted
     if spec[\.boundObjectRef] == nil { spec[\.boundObjectRef] = .null }
     var status = TokenRequestStatus()
-    status.token = try sign(claims.json)
     status.expirationTimestamp = Timestamp.text(stamp.seconds + granted)
-    return (Object(request).changed { ($0.spec, $0.status) = (spec, status) }.raw, warnings)
+    let object = Object(request).changed { ($0.spec, $0.status) = (spec, status) }.raw
+    return Grant(claims: claims.json, warnings: warnings, object: object)
   }
 
   /// Checks that any name and namespace in the body match the path.

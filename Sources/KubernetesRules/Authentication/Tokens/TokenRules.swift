@@ -10,6 +10,8 @@ public struct TokenRules: Hashable, Sendable {
   public var secondsMax: Int64?
   /// Whether injected pod tokens last a year, for clients that never reload their token.
   public var extendsTokenExpiration = true
+  /// The lifetime of such a token, which only an external signer can shorten.
+  package var extendedSeconds: Int64 = 365 * 86_400
   /// The JWKS URL in the discovery document; nil for this server's own.
   public var keysURL: ByteString?
 

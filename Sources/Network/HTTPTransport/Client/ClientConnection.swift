@@ -68,6 +68,8 @@ public final class ClientConnection: Sendable {
       case .tcp(let host, let port):
         channel = try await gate.channelOption(.tcpOption(.tcp_nodelay), value: 1)
           .connect(host: host, port: port).get()
+      case .unix(let path) where path.hasPrefix("@"):
+        channel = try await gate.withConnectedSocket(AbstractSocket.connect(to: path)).get()
       case .unix(let path): channel = try await gate.connect(unixDomainSocketPath: path).get()
       }
       let handler = try await ready.futureResult.get()

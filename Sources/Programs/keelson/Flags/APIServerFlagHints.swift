@@ -1,12 +1,12 @@
 /// What to do about the flags of kube-apiserver that a member lacks.
 enum APIServerFlagHints {
   static let ownStore =
-    "remove it, because a member is its own store; to move the data, see docs/migrating.md"
+    "remove it, because a member is its own store; to move the data, see docs/control-plane/move-from-etcd.md"
 
   /// The first match counts. A trailing `*` matches any ending.
   private static let hints: [(hint: String, flags: [String])] = [
     (
-      "objects are always below /registry; to move a cluster, see docs/migrating.md",
+      "objects are always below /registry; to move a cluster, see docs/control-plane/replace-kube-apiserver.md",
       ["etcd-prefix"]
     ),
     (
@@ -25,7 +25,6 @@ enum APIServerFlagHints {
     ("use --log-level", ["v", "vmodule"]),
     ("use --enable-admission-plugins and --disable-admission-plugins", ["admission-control"]),
     ("use --kube-controllers", ["enable-garbage-collector"]),
-    ("use --service-account-signing-key-file", ["service-account-signing-endpoint"]),
     ("use RBAC", ["authorization-policy-file"]),
     (
       "audit events are only written to --audit-log-path, as JSON lines",

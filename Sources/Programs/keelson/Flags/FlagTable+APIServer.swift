@@ -22,6 +22,10 @@ extension FlagDefinition {
       "Files with further keys that verify service account tokens: public keys, private keys or certificates, PEM."
     ),
     works(
+      "service-account-signing-endpoint", .text, "", .apiServer,
+      "Unix socket of an external signer of service account tokens: a path, or @NAME for an abstract socket."
+    ),
+    works(
       "service-account-signing-key-file", .text, "", .apiServer,
       "RSA or ECDSA private key that signs service account tokens, PEM. By default the cluster keeps one in the store."
     ),

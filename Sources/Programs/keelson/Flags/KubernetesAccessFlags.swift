@@ -20,6 +20,8 @@ struct KubernetesAccessFlags: Sendable {
   var anonymous = AuthenticationOptions.Anonymous.restricted
   /// The keys of `--service-account-signing-key-file` and `--service-account-key-file`, in this order.
   var tokenKeys: [TokenKey] = []
+  /// The socket of `--service-account-signing-endpoint`.
+  var signerPath: String?
   /// Client CAs that are trusted in addition to the cluster's CA, and their CRLs.
   var clientCAFile: String?
   var crlFile: String?
@@ -47,6 +49,7 @@ struct KubernetesAccessFlags: Sendable {
       anonymous = values.flag("anonymous-auth") && mode != .everyone ? .authorized : .rejected
     }
     tokenRules = try TokenFlags.rules(values)
+    signerPath = try TokenFlags.signerPath(values)
     tokenKeys = try TokenFlags.keys(values)
     tokenWebhook = try WebhookFlags.token(values)
     authenticationFile = try AuthenticationFile(

@@ -57,6 +57,26 @@ enum TokenFlags {
     return keys
   }
 
+  /// Returns the socket of the external signer, or nil if there is none.
+  static func signerPath(_ values: FlagValues) throws(FlagError) -> String? {
+    let path = values.text("service-account-signing-endpoint")
+    if path.isEmpty { return nil }
+
+    guard values.text("service-account-signing-key-file").isEmpty else {
+      throw FlagError(
+        description:
+          "--service-account-signing-endpoint cannot be combined with --service-account-signing-key-file"
+      )
+    }
+    guard !path.contains("://") else {
+      throw FlagError(
+        description:
+          "--service-account-signing-endpoint is \"\(path)\"; a path or @NAME is expected"
+      )
+    }
+    return path
+  }
+
   /// Returns the OIDC configuration, or nil if no issuer is set.
   static func openID(
     _ values: FlagValues, besides issuers: [String]

@@ -15,7 +15,6 @@ extension AuthenticationOptions {
     replaceAdministratorToken(
       ByteString(authority.token), notBefore: authority.administratorNotBefore)
 
-    tokenRules = access.tokenRules
     openID = access.openID
     tokenWebhook = access.tokenWebhook
     anonymousPaths = access.authenticationFile?.anonymous?.paths ?? []

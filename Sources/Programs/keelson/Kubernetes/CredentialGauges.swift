@@ -13,6 +13,7 @@ final class CredentialGauges: Sendable {
   /// - Parameter addresses: where the Kubernetes API listens.
   init(addresses: [Endpoint], _ access: KubernetesAccessFlags, in registry: MetricRegistry) {
     let tokenKeys = access.tokenKeys
+    let signsElsewhere = tokenKeys.contains(where: \.isPrivate) || access.signerPath != nil
     let hasUserTokens =
       !access.tokens.isEmpty || !access.openID.isEmpty || access.tokenWebhook != nil
     caRevision = Atomic(addresses.isEmpty ? -1 : 0)
@@ -30,10 +31,11 @@ final class CredentialGauges: Sendable {
       Double(tokenKeys.count)
     }
     registry.computed(
-      "keelson_kube_token_file_signs", help: "1 if a key from a file signs service account tokens.",
+      "keelson_kube_token_file_signs",
+      help: "1 if a key from a file or an external signer signs service account tokens.",
       isCounter: false
     ) {
-      tokenKeys.contains(where: \.isPrivate) ? 1 : 0
+      signsElsewhere ? 1 : 0
     }
     registry.computed(
       "keelson_kube_user_tokens", help: "1 if a token file, an issuer or a webhook signs users in.",

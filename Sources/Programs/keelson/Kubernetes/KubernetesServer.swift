@@ -153,6 +153,8 @@ final class KubernetesServer: Sendable {
         await wait(for: "a store of its own", .error, error)
       } catch let error as UnloggedCertificateError {
         await wait(for: "the audit log", .error, error)
+      } catch let error as SignerError {
+        await wait(for: "the signer of service account tokens", .error, error)
       } catch let error as MissingCAError {
         await wait(for: "its CA", .error, error)
       } catch let error as ProposalError {
@@ -191,6 +193,10 @@ final class KubernetesServer: Sendable {
     _ source: ClusterCASource, at url: ListenURL, _ addresses: KubernetesAddresses,
     on server: HTTPServer
   ) async throws {
+    var signer: ExternalSigner?
+    if let path = access.signerPath { signer = try await ExternalSigner(path: path, log: log) }
+    let tokenRules = try signer?.limiting(access.tokenRules) ?? access.tokenRules
+
     let authority = try await source.readOrCreate()
     let renewal = CertificateRenewal(
       files: files, source: source, addresses: addresses, url: url.reachable, gauges: gauges,
@@ -205,7 +211,9 @@ final class KubernetesServer: Sendable {
 
     var options = options
     options.endpoint = addresses.endpoint
-    let clients = try AuthenticationOptions(settings, authority)
+    var clients = try AuthenticationOptions(settings, authority)
+    clients.externalSigner = signer
+    clients.tokenRules = tokenRules
     let new = KubernetesAPI(
       member: source.member, encryption: keys.encryption, clients: clients,
       authorization: access.authorization, keyAuthorizer: keyAuthorizer,

@@ -68,10 +68,11 @@ struct KubeRotateTokenKey: AsyncParsableCommand {
     if names(where: { $0?.servesKubernetes != false }) == nil {
       throw failure("no member serves the Kubernetes API. A kube-apiserver has its keys in files")
     }
-    let remedy = "Its tokens stay valid until you replace the file or remove the flag, and restart"
+    let remedy = "Its tokens stay valid until you replace that key or remove the flag, and restart"
     if let names = names(where: { $0?.signsTokensWithFile == true }) {
       throw failure(
-        "the key of --service-account-signing-key-file still signs on \(names). \(remedy)")
+        "the key of --service-account-signing-key-file or --service-account-signing-endpoint still "
+          + "signs on \(names). \(remedy)")
     }
     let trusting = names { $0?.hasTokenKeyFiles == true }
     if let trusting, keep == 0 {

@@ -163,12 +163,16 @@ final class ControllerThread: Sendable {
     guard isUpToDate() else { return }
     let others = try observe(at: &leases)
     report(others)
-    var controllers = ObjectControllers(cluster.withLock { $0 }, selection, alongside: others) {
-      [context] claims in
+    let sign: TokenSigner = { [context] claims in
       context.access.authenticator.keyring.sign(claims).flatMap {
         context.monitoring.auditLog?.record(IssuedCredential(claims: claims)) == false ? nil : $0
       }
-    } audit: { [context, log] in
+    }
+    // Tokens in Secrets never expire, which an external signer does not allow.
+    let signer = context.access.authenticator.keyring.hasExternalSigner ? nil : sign
+    var controllers = ObjectControllers(
+      cluster.withLock { $0 }, selection, alongside: others, signer: signer
+    ) { [context, log] in
       context.recordSigned($0, log: log)
     }
     controllers.keyGuard = CrashGuard.controller

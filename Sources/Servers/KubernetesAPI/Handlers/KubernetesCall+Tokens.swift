@@ -25,21 +25,26 @@ extension KubernetesCall {
       object, account throws(APIError) in
       try tokenRequest.prepared(object, for: account)
     } then: { object, admissionWarnings in
-      self.withTokenKeys { keys throws(APIError) in
-        let (response, warnings) = try tokenRequest.response(to: object) {
-          key throws(APIError) in
-          try self.context.store.readRecord(key)
-        } sign: { claims throws(APIError) in
-          let token: ByteString
-          do throws(IdentityError) { token = try ByteString(keys[0].sign(claims)) } catch {
-            throw .internalError("failed to generate token: \(error)")
+      self.onReaderThread {
+        self.rejectingErrors { () throws(APIError) in
+          let grant = try tokenRequest.grant(object) { key throws(APIError) in
+            try self.context.store.readRecord(key)
           }
-          try self.audit?.note(issued: claims)
-          return token
+          self.respond(with: grant, warnings: decoded.warnings + admissionWarnings)
         }
-        self.respond(
-          201, self.form.responseBody(response),
-          warnings: decoded.warnings + admissionWarnings + warnings)
+      }
+    }
+  }
+
+  private func respond(with grant: TokenRequest.Grant, warnings: [ByteString]) {
+    context.access.authenticator.keyring.sign(grant.claims) { result in
+      // The audit log may block until it has recorded the token.
+      self.onReaderThread {
+        self.rejectingErrors { () throws(APIError) in
+          let response = grant.response(with: try result.get())
+          try self.audit?.note(issued: grant.claims)
+          self.respond(201, self.form.responseBody(response), warnings: warnings + grant.warnings)
+        }
       }
     }
   }
@@ -47,6 +52,7 @@ extension KubernetesCall {
   /// Serves the OIDC configuration or the key set of the service account issuer.
   func serve(_ document: IssuerDocument) {
     withTokenKeys { keys throws(APIError) in
+      let keys = keys.filter(\.isPublished)
       let text = document.text(
         self.context.access.authenticator.rules,
         keys: keys.compactMap(\.webKey).map(ByteString.init),
@@ -54,14 +60,15 @@ extension KubernetesCall {
         serverAddress: self.context.serverAddress)
       guard let text else { throw .unknownResource }
       // A client that caches the keys must fetch them again when it sees an unknown key ID.
+      let seconds = self.context.access.authenticator.keyring.cacheSeconds
       let headers: Headers = [
-        ("content-type", document.contentType), ("cache-control", "public, max-age=3600"),
+        ("content-type", document.contentType), ("cache-control", "public, max-age=\(seconds)"),
       ]
       self.send(200, headers, text)
     }
   }
 
-  /// Calls `body` on a reader thread with the token keys, of which the first is the signing key.
+  /// Calls `body` on a reader thread with the token keys.
   private func withTokenKeys(
     _ body: @escaping @Sendable ([TokenKey]) throws(APIError) -> Void
   ) {

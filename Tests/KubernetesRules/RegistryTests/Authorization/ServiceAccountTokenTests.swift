@@ -32,7 +32,6 @@ struct ServiceAccountTokenTests {
   private static func sendRequest(
     _ server: ObjectServer, _ spec: ByteString, _ rules: TokenRules = TokenRules()
   ) throws -> (claims: ServiceAccountClaims, received: Value, warnings: [ByteString]) {
-    var written: Bytes = []
     let order = TokenRequest(
       "robot", in: "default", options: WriteOptions(), rules: rules,
       at: RequestStamp(seconds: 1_800_000_000, random: 7))
@@ -40,13 +39,9 @@ struct ServiceAccountTokenTests {
       #"{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": \#(spec)}"#)
     let account = ResourceType.serviceAccounts.key(namespace: "default", name: "robot")
     let prepared = try order.prepared(order.defaulted(request), for: server.records[account])
-    let (received, warnings) = try order.response(to: prepared) { key throws(APIError) in
-      server.records[key]
-    } sign: { claims throws(APIError) in
-      written = claims
-      return "t"
-    }
-    return (try #require(ServiceAccountClaims(written)), received, warnings)
+    let grant = try order.grant(prepared) { key throws(APIError) in server.records[key] }
+    let claims = try #require(ServiceAccountClaims(grant.claims))
+    return (claims, grant.response(with: "t"), grant.warnings)
   }
 
   private static func errorMessage(
