@@ -62,10 +62,28 @@ extension AdmissionChain {
       var mutation = ObjectMutation(self, request, in: namespace)
       try mutation.run { (object: Value) throws(APIError) in object }
     }
-    let warnings = try policies.validate(
+    var warnings = try policies.validate(
       request, in: namespace, records, auditingTo: auditAnnotations)
+    if operation == .delete, target.options.isPartOfCollection {
+      warnings += try validateWithoutName(request, in: namespace).filter { !warnings.contains($0) }
+    }
     try callValidatingWebhooks(about: request, in: namespace)
     return warnings
+  }
+
+  /// Runs the validating policies as kube-apiserver does for an object of a collection, which is without its name.
+  /// A policy can forbid `deletecollection` only by that sign.
+  private func validateWithoutName(_ request: AdmissionAttributes, in namespace: Value?)
+    throws(APIError) -> [ByteString]
+  {
+    var unnamed = request
+    unnamed.target.name = ""
+
+    // Most policies have the same result again, which the audit log must show only once.
+    let annotations = AuditAnnotations()
+    defer { auditAnnotations?.merge(annotations) }
+    return try policies.validate(
+      unnamed, in: namespace, records, auditingTo: auditAnnotations == nil ? nil : annotations)
   }
 
 }

@@ -13,6 +13,8 @@ public struct AdmissionPolicies: Sendable {
   /// Reads parameters while one write is planned. Without it, `requiredKeys` has to include those
   /// of all bindings, because a mutation can change which ones match.
   package var parameterReader: ParameterReader?
+  /// Whether webhooks judge reviews, although they are `exempt`. Policies never do.
+  package var callsWebhooksForReviews = false
 
   /// Runs the compilation of the object at a key, or returns false to skip it.
   public typealias Guard = (_ key: Bytes, _ compile: () -> Void) -> Bool
@@ -67,7 +69,7 @@ public struct AdmissionPolicies: Sendable {
     return stored?.webhooks(at: key).contains { !names.contains($0.name) } ?? false
   }
 
-  /// Whether no policy or webhook ever judges the writes of a type.
+  /// Whether no policy or webhook judges the writes of a type, but see `callsWebhooksForReviews`.
   package static func exempt(_ type: ResourceType) -> Bool {
     // Policies and their bindings are exempt, so that a broken one can be removed. So are reviews,
     // so that no policy or webhook can break authentication or authorization.
@@ -75,8 +77,9 @@ public struct AdmissionPolicies: Sendable {
   }
 
   private func stored(for target: WriteTarget) -> StoredAdmission? {
-    guard let stored, !stored.isEmpty, !Self.exempt(target.type) else { return nil }
-    return stored
+    guard let stored, !stored.isEmpty else { return nil }
+    if callsWebhooksForReviews, target.type.isVirtual { return stored }
+    return Self.exempt(target.type) ? nil : stored
   }
 
   /// Returns the key of a skipped object that might have denied a request, whose rules are unknown.
@@ -123,7 +126,9 @@ public struct AdmissionPolicies: Sendable {
     _ request: AdmissionAttributes, in namespace: Value?, _ records: [Bytes: StoredRecord],
     auditingTo annotations: AuditAnnotations?
   ) throws(APIError) -> [ByteString] {
-    guard let stored = stored(for: request.target) else { return [] }
+    guard let stored = stored(for: request.target), !request.target.type.isVirtual else {
+      return []
+    }
     if let key = skippedKey(for: request.target) {
       throw APIError(
         503, "ServiceUnavailable",
@@ -144,7 +149,9 @@ public struct AdmissionPolicies: Sendable {
   func mutatingPolicies(
     _ request: AdmissionAttributes
   ) -> [(policy: MutatingPolicy, bindings: BindingIndex)] {
-    guard let stored = stored(for: request.target) else { return [] }
+    guard let stored = stored(for: request.target), !request.target.type.isVirtual else {
+      return []
+    }
     return stored.mutating.filter { $0.mayMatch(request) }.map { ($0.policy, $0.bindings) }
   }
 

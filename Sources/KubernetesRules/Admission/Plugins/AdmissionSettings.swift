@@ -43,6 +43,8 @@ public struct AdmissionSettings: Hashable, Sendable {
   package internal(set) var limitedResources: [LimitedResource] = []
   package var podSecurity = PodSecurityConfiguration()
   public var allowsPrivileged = true
+  /// Whether webhooks judge token and access reviews, as before Kubernetes 1.37.
+  package var callsWebhooksForReviews = false
   /// The release whose feature gates apply.
   public var release = KubernetesRelease.newest
   /// Whether `release` is an earlier one only because an upgrade is not finalized.

@@ -68,6 +68,7 @@ public struct Impersonation: Sendable {
 
     /// The API group in which `users` and `groups` are authorized.
     var group: ByteString { self == .any ? "" : "authentication.k8s.io" }
+    var name: ByteString { self == .any ? "legacy" : rawValue }
     var verb: ByteString { self == .any ? "impersonate" : "impersonate:\(rawValue)" }
   }
 
@@ -76,24 +77,35 @@ public struct Impersonation: Sendable {
     public let user: UserInfo
     /// The verb that allowed it; nil for the unconstrained verb `impersonate`.
     public let constraint: ByteString?
+    /// The mode that allowed it, as metrics name it.
+    package let mode: ByteString
   }
 
   /// Throws if the authenticated user (`sender`) may not impersonate this user for `request`.
+  /// - Parameter observe: called after each decision of the authorizer.
   public func grant(
     for request: AuthorizationAttributes, from sender: UserInfo,
-    _ authorizer: some Authorizer
+    _ authorizer: some Authorizer,
+    observe: (_ mode: ByteString, _ isAllowed: Bool) -> Void = { _, _ in }
   ) throws(APIError) -> Grant {
     var firstError: APIError?
     for mode in Mode.allCases where applies(mode, to: sender) {
+      func authorize(_ attributes: AuthorizationAttributes) throws(APIError) {
+        var isAllowed = false
+        defer { observe(mode.name, isAllowed) }
+        try authorizer.check(attributes, for: sender)
+        isAllowed = true
+      }
+
       do throws(APIError) {
         if mode != .any {
           var same = request
           same.verb = "impersonate-on:\(mode.rawValue):\(request.verb)"
-          try authorizer.check(same, for: sender)
+          try authorize(same)
         }
         return Grant(
-          user: try requester(mode, from: sender, authorizer),
-          constraint: mode == .any ? nil : mode.verb)
+          user: try requester(mode, from: sender, authorize),
+          constraint: mode == .any ? nil : mode.verb, mode: mode.name)
       } catch {
         // A mode whose authorization has failed might have allowed the request.
         if firstError == nil || firstError?.code == 403 && error.code != 403 {
@@ -147,17 +159,17 @@ public struct Impersonation: Sendable {
   }
 
   private func requester(
-    _ mode: Mode, from sender: UserInfo, _ authorizer: some Authorizer
+    _ mode: Mode, from sender: UserInfo,
+    _ authorize: (AuthorizationAttributes) throws(APIError) -> Void
   ) throws(APIError) -> UserInfo {
     func check(
       _ resource: ByteString, _ name: ByteString, subresource: ByteString = "", group: ByteString,
       in namespace: ByteString = ""
     ) throws(APIError) {
-      try authorizer.check(
+      try authorize(
         AuthorizationAttributes(
           mode.verb, resource, subresource: subresource, apiGroup: group, name: name,
-          namespace: namespace),
-        for: sender)
+          namespace: namespace))
     }
     var requester = wanted
     if let account {

@@ -1,10 +1,17 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonPrimitives
 
-/// The feature gates of the Kubernetes release that Keelson follows. Each is fixed at its default.
+/// The feature gates of the Kubernetes release that Keelson follows. All but one are fixed at their defaults.
 enum APIServerFeatureGates {
-  /// Throws unless the entries of `--feature-gates` leave every gate at its default.
-  static func requireDefaults(_ entries: [String]) throws(FlagError) {
+  /// The gate that can be turned off, for a cluster that relies on a webhook for token or access reviews.
+  static let exemptsReviews = "ExcludeAdmissionWebhookVirtualResources"
+
+  /// Returns whether the entries of `--feature-gates` turn `exemptsReviews` off.
+  static func callWebhooksForReviews(_ entries: [String]) throws(FlagError) -> Bool {
+    try settings(entries)[exemptsReviews] == false
+  }
+
+  private static func settings(_ entries: [String]) throws(FlagError) -> [String: Bool] {
     var settings: [String: Bool] = [:]
     for entry in entries {
       let sides = entry.filter { $0 != " " }.trimmingPrefix("kube:").split(separator: "=")
@@ -13,9 +20,13 @@ enum APIServerFeatureGates {
       }
       settings[String(sides[0])] = value
     }
+    return settings
+  }
 
-    for (gate, value) in settings.sorted(by: { $0.key < $1.key }) {
-      if gates(defaultingTo: value).contains(gate[...]) { continue }
+  /// Throws unless the entries of `--feature-gates` leave every fixed gate at its default.
+  static func requireDefaults(_ entries: [String]) throws(FlagError) {
+    for (gate, value) in try settings(entries).sorted(by: { $0.key < $1.key }) {
+      if gate == exemptsReviews || gates(defaultingTo: value).contains(gate[...]) { continue }
       let isKnown = gate == "AllBeta" || gates(defaultingTo: !value).contains(gate[...])
       let reason =
         isKnown

@@ -193,7 +193,9 @@ extension FlagDefinition {
     works(
       "feature-gates", .list, "", .clustering,
       "InitialCorruptCheck=true compares the member's data with that of the others before it"
-        + " serves clients. The other feature gates of etcd have no effect."),
+        + " serves clients. The other feature gates of etcd have no effect."
+        + " ExcludeAdmissionWebhookVirtualResources=false lets admission webhooks see token and access reviews."
+    ),
     works(
       "experimental-initial-corrupt-check", .boolean, "false", .clustering,
       "Former name of the feature gate InitialCorruptCheck."),

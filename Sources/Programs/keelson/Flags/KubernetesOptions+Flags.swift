@@ -18,6 +18,8 @@ extension KubernetesOptions {
     webhookCredentials = try WebhookFlags.credentials(in: configured)
     admission = configured.settings
     admission.allowsPrivileged = values.flag("allow-privileged")
+    admission.callsWebhooksForReviews = try APIServerFeatureGates.callWebhooksForReviews(
+      values.list("feature-gates"))
     admission.disabledPlugins = try Self.disabledPlugins(values)
     admission.enabledPlugins = Self.plugins(named: values.list("enable-admission-plugins"))
     if admission.enables(.eventRateLimit), admission.eventRateLimits.isEmpty {

@@ -56,7 +56,8 @@ struct APIServerCommandLine {
     throw FlagError(
       description: "this is the command line of a real cluster (\(signs.joined(separator: ", "))),"
         + " but under the name kube-apiserver Keelson deletes its data when it stops. For a cluster,"
-        + " run it as keelson (docs/migrating.md). For a test, set --bind-address=127.0.0.1")
+        + " run it as keelson (docs/control-plane/replace-kube-apiserver.md)."
+        + " For a test, set --bind-address=127.0.0.1")
   }
 
   private mutating func take(_ name: String, _ value: String?, _ rest: inout ArraySlice<String>)
@@ -96,6 +97,9 @@ struct APIServerCommandLine {
         "tls-min-version", ["": "TLS1.2", "VersionTLS12": "TLS1.2", "VersionTLS13": "TLS1.3"]),
     ]
     for name in APIServerFlags.shared where !text(name).isEmpty { flags[name] = text(name) }
+    if try APIServerFeatureGates.callWebhooksForReviews(list("feature-gates")) {
+      flags["feature-gates"] = "\(APIServerFeatureGates.exemptsReviews)=false"
+    }
     // Defaults must not count as given, because they would exclude the files' settings.
     if given["anonymous-auth"] == nil, given["authentication-config"] != nil {
       flags["anonymous-auth"] = nil

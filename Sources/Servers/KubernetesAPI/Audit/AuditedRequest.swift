@@ -21,6 +21,11 @@ final class AuditedRequest: @unchecked Sendable {
   private var isAuthenticated = false
   /// The audit record. Nil before the audit policy is evaluated, and if the policy skips the request.
   private var record: AuditRecord?
+  /// How long the decision on an impersonation took.
+  var impersonationTime: Duration?
+
+  /// As in kube-apiserver, only the event of a request that takes longer says where time was spent.
+  private static let slowMicroseconds: Int64 = 500_000
 
   static let unlogged = APIError.internalError("the audit log cannot be written")
 
@@ -147,6 +152,10 @@ final class AuditedRequest: @unchecked Sendable {
   /// a response that is not streamed are written now, so that a client that has its response finds them in the log.
   func recordResponse(_ code: Int, isComplete: Bool) {
     record?.setStatusCode(code)
+    if let impersonationTime, AuditLog.now - received > Self.slowMicroseconds {
+      let microseconds = Int(impersonationTime / .microseconds(1))
+      annotations?.set("apiserver.latency.k8s.io/impersonation", "\(microseconds)µs")
+    }
     guard isAuthenticated, let last = record else { return }
     guard isComplete, log.isBlocking else {
       if last.isLongRunning { log.add(last, .responseStarted) }

@@ -17,6 +17,8 @@ internal import KeelsonRequests
 struct AuthorizationState {
   /// The impersonated user, once the authenticated user has been authorized to impersonate it.
   fileprivate var impersonated: UserInfo?
+  /// The latest decision on the impersonation. A request may be authorized several times, but counts once.
+  fileprivate(set) var impersonationAttempt: ImpersonationMetrics.Attempt?
   /// The attributes that were authorized, for reauthorization.
   fileprivate var granted: AuthorizationAttributes?
   /// Whether the decision depends on the node graph: which pods run on a node, and which objects they reference.
@@ -120,7 +122,25 @@ extension KubernetesCall {
   private func impersonate(for attributes: AuthorizationAttributes) throws(APIError) {
     guard let impersonation = identity.impersonation else { return }
     authorization.impersonated = nil
-    let grant = try impersonation.grant(for: attributes, from: sender, authorizer)
+
+    var checks: [ImpersonationMetrics.Decision] = []
+    var grantingMode: ByteString?
+    let start = ContinuousClock.now
+    var last = start
+    defer {
+      let result = ImpersonationMetrics.Decision(
+        mode: grantingMode ?? "", isAllowed: grantingMode != nil, time: last - start)
+      authorization.impersonationAttempt = ImpersonationMetrics.Attempt(result, after: checks)
+      audit?.impersonationTime = result.time
+    }
+
+    let grant = try impersonation.grant(for: attributes, from: sender, authorizer) {
+      mode, isAllowed in
+      let now = ContinuousClock.now
+      checks.append(.init(mode: mode, isAllowed: isAllowed, time: now - last))
+      last = now
+    }
+    grantingMode = grant.mode
     authorization.impersonated = grant.user
     audit?.impersonate(grant)
   }

@@ -113,6 +113,9 @@ final class KubernetesCall: @unchecked Sendable {
   /// Records the response in the metrics, and in the slow request log if it is complete.
   func recordMetrics(_ status: Int, isComplete: Bool) {
     let nanoseconds = nanoseconds
+    if let attempt = authorization.impersonationAttempt {
+      context.monitoring.metrics.impersonation.note(attempt)
+    }
     endInFlight()
     context.monitoring.metrics.note(
       request, subject, code: status, nanoseconds: nanoseconds, ofWebhooks: times[.webhooks])

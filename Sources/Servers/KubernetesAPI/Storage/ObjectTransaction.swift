@@ -114,7 +114,8 @@ final class ObjectTransaction: @unchecked Sendable {
       return perform(machine.start())
     }
     // Otherwise, each of many new bindings would have all earlier ones indexed again.
-    if AdmissionPolicies.exempt(type) { return perform(machine.start()) }
+    let isJudgedReview = type.isVirtual && machine.request.settings.callsWebhooksForReviews
+    if AdmissionPolicies.exempt(type), !isJudgedReview { return perform(machine.start()) }
     onReader { () throws(APIError) in
       self.use(try self.context.policies.refresh())
       self.threads.execute { self.perform(self.machine.start()) }
@@ -123,6 +124,9 @@ final class ObjectTransaction: @unchecked Sendable {
 
   private func use(_ policies: AdmissionPolicies) {
     machine.request.policies = policies
+    if machine.request.settings.callsWebhooksForReviews {
+      machine.request.policies.callsWebhooksForReviews = true
+    }
     guard policies.haveParameters else { return }
     // A write that a policy may match is planned on a reader thread.
     machine.request.policies.parameterReader = ParameterReader(

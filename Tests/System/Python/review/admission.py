@@ -86,6 +86,13 @@ class Policies(AdmissionCase):
         self.assertEqual(member.status(MAPS, "DELETE"), 422)
         self.assertEqual(member.status(MAPS + "/kept"), 200)
 
+    def test_a_policy_can_forbid_deleting_a_collection_by_the_empty_name(self):
+        member = Cluster(self)
+        member.create(MAPS, named("a"))
+        self.add_policy(member, "singly", "request.name != ''", ["Deny"])
+        self.assertEqual(member.status(MAPS, "DELETE"), 422)
+        self.assertEqual(member.status(MAPS + "/a", "DELETE"), 200)
+
     def test_a_reserved_word_may_be_escaped(self):
         member = Cluster(self)
         self.add_policy(member, "escaped", "request.__namespace__ != 'default'", ["Deny"])
@@ -126,6 +133,32 @@ class Webhooks(AdmissionCase):
         if path == "/stuck":
             time.sleep(12)
         return 500 if path == "/broken" else 200, {"apiVersion": review["apiVersion"], "kind": review["kind"], "response": response}
+
+    def test_a_slow_request_is_logged_with_the_time_of_its_impersonation(self):
+        member = self.start_audited()
+        self.register(member, "validating", "slow", timeoutSeconds=1)
+        headers = {"Impersonate-User": "bob", "Impersonate-Group": "system:masters"}
+        name = "apiserver.latency.k8s.io/impersonation"
+
+        event = self.event(self.call(member, "POST", MAPS, named("a"), headers))
+
+        self.assertRegex(event["annotations"][name], r"^\d+µs$")
+
+    def test_only_webhooks_see_reviews_and_only_if_a_feature_gate_is_off(self):
+        everything = [{"apiGroups": ["authentication.k8s.io"], "apiVersions": ["*"], "operations": ["*"], "resources": ["*"]}]
+        member = Cluster(self)
+        self.register(member, "validating", "review", rules=everything)
+        spec = {"matchConstraints": {"resourceRules": everything}, "validations": [{"expression": "false"}]}
+        member.create(ADMISSION + "/validatingadmissionpolicies", named("none", spec=spec))
+        binding = named("none", spec={"policyName": "none", "validationActions": ["Deny"]})
+        member.create(ADMISSION + "/validatingadmissionpolicybindings", binding)
+
+        member.user()
+        self.assertEqual(self.calls, [])
+
+        member.restart("--feature-gates=ExcludeAdmissionWebhookVirtualResources=false")
+        member.user()
+        self.assertEqual(self.request["kind"]["kind"], "SelfSubjectReview")
 
     def register(self, member, kind, *paths, resource="configmaps", **fields):
         webhooks = [
@@ -326,6 +359,25 @@ class Authorization(AdmissionCase):
         event = self.event(self.call(*request))
         self.assertEqual(event["authenticationMetadata"], {"impersonationConstraint": "impersonate:user-info"})
         self.assertEqual(event["annotations"]["authorization.k8s.io/decision"], "forbid")
+
+    def test_each_impersonation_is_counted_once(self):
+        member = Cluster(self)
+        request = (member.client("ann"), "GET", PODS, None, {"Impersonate-User": "bob"})
+        self.call(*request)
+        member.grant("ann", rule("impersonate", "users"))
+        self.call(*request)
+
+        counts = [line for line in member.get("/metrics").splitlines() if line.startswith("apiserver_impersonation_") and "_total" in line]
+        self.assertCountEqual(
+            [line.removeprefix("apiserver_impersonation_") for line in counts],
+            [
+                'attempts_total{decision="allowed",mode="legacy"} 1',
+                'attempts_total{decision="denied",mode=""} 1',
+                'authorization_attempts_total{decision="allowed",mode="legacy"} 1',
+                'authorization_attempts_total{decision="denied",mode="legacy"} 1',
+                'authorization_attempts_total{decision="denied",mode="user-info"} 2',
+            ],
+        )
 
     def test_a_deleted_public_binding_returns_with_the_subjects_of_discovery(self):
         member = Cluster(self)
