@@ -28,7 +28,9 @@ image:
   tag: ""
   # For example sha256:…. It is used instead of the tag.
   digest: ""
+  # Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
+# Secrets for a private registry.
 imagePullSecrets: []
 
 monitoring:
@@ -39,17 +41,22 @@ monitoring:
 
 # More flags of `keelson mirror`, such as --backup-retention=336h.
 extraArgs: []
+# Extra environment variables.
 extraEnv: []
+# Extra volumes.
 extraVolumes: []
+# Extra volume mounts for the mirror.
 extraVolumeMounts: []
 # The copy needs about as much memory as etcd's live data.
 resources:
   requests: {cpu: 100m, memory: 256Mi}
+# Priority class of the pod.
 priorityClassName: ""
 # For the role of a web identity.
 serviceAccountAnnotations: {}
 # Where SELinux is enforced, reading the node's files needs seLinuxOptions: {type: spc_t}.
 podSecurityContext: {}
+# Tolerations of the pod. By default it may run on the control plane's nodes.
 tolerations:
   - {key: node-role.kubernetes.io/control-plane, operator: Exists}
   - {key: node-role.kubernetes.io/etcd, operator: Exists}

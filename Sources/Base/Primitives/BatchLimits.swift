@@ -4,6 +4,6 @@ public enum BatchLimits {
   public static let operationsMax = 20_000
   /// The maximum encoded size. Each write is also limited like a request of its own.
   public static let bytesMax = 64 * 1024 * 1024
-  /// The maximum body size of an atomic apply in the Kubernetes API.
+  /// The maximum body size of an atomic apply in the Kubernetes API. A larger one gets 413.
   public static let applyBodyBytes = 48 * 1024 * 1024
 }

@@ -40,7 +40,7 @@ public enum TransportLimits {
   public static let statusMessageBytes = 4_096
   /// The maximum number of probes waiting for one health check. Further ones get the previous result.
   public static let waitingProbes = 1_024
-  /// The default of `--max-concurrent-streams`, for each connection.
+  /// The default of `--max-concurrent-streams`, for each connection. The next stream waits.
   public static let concurrentStreams: UInt32 = 16_384
   /// The timeout of the TLS handshake and the first bytes of a connection.
   public static let handshakeSeconds = 10

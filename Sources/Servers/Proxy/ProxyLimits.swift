@@ -9,9 +9,11 @@ public enum ProxyLimits {
   public static let proxiedBodyBytesPerStream = 16_384
   /// The interval at which the credentials and permissions of an open stream are checked.
   public static let streamRecheckSeconds = 5
-  /// How long a backend may be silent, except in an open stream or a long poll.
+  /// How long a backend may be silent, except in an open stream or a long poll. The request then
+  /// gets 504.
   public static let backendSilenceSeconds = 60
-  /// The maximum size of an extension's response to a member's own request.
+  /// The maximum size of an extension's response to a member's own request. A larger one fails the
+  /// request.
   public static let extensionDocumentBytes = 16_777_216
   /// The maximum number of namespaces whose objects are being deleted from extensions. More wait.
   public static let extensionSweeps = 32

@@ -22,12 +22,16 @@ public enum StoreLimits {
   /// The maximum number of open reads that outlive a compaction. It ends further ones.
   public static let retainedReads = 256
   /// The memory for the compacted versions that those reads need, reduced on low-memory hosts.
+  /// Beyond it, a read is cut off.
   public static let retainedReadBytes = 128 * 1024 * 1024
   /// The maximum number of keys that a command deletes eagerly. Larger deletions write tombstones in the background.
   public static let keysDeletedAtOnce = 1_000
-  /// The number of resources, and of first segments of other keys, whose usage is counted separately.
+  /// The number of resources, and of first segments of other keys, whose usage is counted
+  /// separately. Further ones are counted, and refused, as one group `*`. No new name gets its own
+  /// group until that one is empty.
   public static let countedPrefixes = 4_096
-  /// The number of namespaces whose usage is counted separately.
+  /// The number of namespaces whose usage is counted separately. Further ones are in the group `*`,
+  /// and have no budget of their own.
   public static let countedNamespaces = 100_000
   /// The number of groups of keys whose history is counted. Further groups show no history, and are not throttled.
   public static let groupsWithHistory = 500_000

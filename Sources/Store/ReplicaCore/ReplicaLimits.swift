@@ -5,18 +5,23 @@ public enum ReplicaLimits {
   public static let quotaBytes: Int64 = 2 * 1024 * 1024 * 1024
   /// The maximum number of budgets of resources and prefixes. Further keys are ignored.
   public static let budgets = 1_024
-  /// The maximum number of groups in a report of the usage.
+  /// The maximum number of groups in a report of the usage. A request for more is refused.
   public static let reportedGroups = 10_000
-  /// The maximum number of ResourceQuotas in one namespace that are searched for a budget.
+  /// The maximum number of ResourceQuotas in one namespace that are searched for a budget. Later
+  /// ones, by name, are ignored.
   public static let quotasInNamespace = 64
   /// The rate at which a Lease of a throttled group may be written. Faster writes are throttled
   /// with the group. A leader renews about 500 bytes every two seconds.
   public static let leaseBytesPerSecond = 4 * 1024
-  /// What status updates may add to an object of a group that has reached its limit.
+  /// What status updates may add to an object of a group that has reached its limit. A larger
+  /// update is refused.
   public static let exemptStatusBytes = 32 * 1024
-  /// What other exempt updates may add to such an object, unless it is smaller than that itself.
+  /// What exempt updates, other than those of the status, may add to an object of a group that has
+  /// reached its limit. A smaller object may at most double, and updates of `managedFields` and of
+  /// Leases may use a quarter of the limit.
   public static let exemptUpdateBytes = 2 * 1024
-  /// The number of a client's steps in deleting one object that are exempt from throttling.
+  /// The number of a client's steps in deleting one object that are exempt from throttling. Further
+  /// steps are refused, except the last one.
   public static let exemptUpdates = 8
   /// The maximum number of proposals that wait for the replica thread. More fail with ResourceExhausted.
   public static let queuedProposals = 5_000
@@ -25,7 +30,8 @@ public enum ReplicaLimits {
   public static let logBytesForFollowers = 256 * 1024 * 1024
   /// The maximum number of entries kept for a follower that is receiving a snapshot. Beyond it, another one is needed.
   public static let entriesHeldForState: UInt64 = 2_000_000
-  /// The maximum size of log kept during a snapshot transfer, in whole segments: two minutes of 8,000 puts/s of 1 KiB.
+  /// The maximum size of log kept during a snapshot transfer, in whole segments: two minutes of
+  /// 8,000 puts/s of 1 KiB. Beyond it, the receiver needs another snapshot.
   public static let bytesHeldForState = 1024 * 1024 * 1024
   /// The maximum size of log that a follower with a lagging engine leaves unapplied, rounded to whole segments. At the
   /// limit it accepts no entries, and the leader resends them.

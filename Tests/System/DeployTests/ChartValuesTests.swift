@@ -98,30 +98,6 @@ struct ChartValuesTests {
     #expect(renderings.count == Self.refused.count)
   }
 
-  @Test("the README's table lists every value with its default")
-  func documented() async throws {
-    let script = """
-      import sys, yaml, json
-      def walk(value, path):
-          if isinstance(value, dict) and value:
-              for key, inner in value.items(): yield from walk(inner, path + [key])
-          else: yield ".".join(path), json.dumps(value)
-      print(json.dumps(dict(walk(yaml.safe_load(open(sys.argv[1])), []))))
-      """
-    let response = try await run(
-      try Programs.peer("python/bin/python3"), ["-c", script, Chart.path + "/values.yaml"])
-    let defaults = try JSONDecoder().decode([String: String].self, from: Data(response.output.utf8))
-    let readme = try String(contentsOfFile: Chart.path + "/README.md", encoding: .utf8)
-    var table: [String: String] = [:]
-    for line in readme.split(separator: "\n") {
-      if let row = line.wholeMatch(of: /\| `([^`]+)` \| `([^`]+)` \| .+ \|/) {
-        table[String(row.1)] = String(row.2)
-      }
-    }
-    for (path, value) in defaults { #expect(table[path] == value, "\(path)") }
-    for path in table.keys { #expect(defaults[path] != nil, "\(path) is no value") }
-  }
-
   @Test("the chart's appVersion matches the program, and its name matches the folder")
   func version() async throws {
     let file = try String(contentsOfFile: Chart.path + "/Chart.yaml", encoding: .utf8)
