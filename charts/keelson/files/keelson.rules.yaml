@@ -222,14 +222,6 @@ groups:
         annotations:
           summary: Keelson at {{ $labels.instance }} lacks the key of its cluster's backups.
           description: The member's log names the fingerprints. Give all members the same --backup-key-file, and remove no key from it yet.
-      - alert: KeelsonBackupKeyMismatch
-        expr: keelson_problem{job=~".*keelson.*", problem="backup_key_mismatch"} == 1
-        for: 5m
-        labels:
-          severity: critical
-        annotations:
-          summary: Keelson at {{ $labels.instance }} lacks the key of its cluster's backups.
-          description: The member's log names the fingerprints. Give all members the same --backup-key-file, and remove no key from it yet.
       - alert: KeelsonArchiveIsNotChecked
         expr: keelson_archive_check_age_seconds{job=~".*keelson.*"} > 600
         for: 1m
