@@ -54,6 +54,16 @@ struct MemberHealthTests {
     #expect(found == [[], [], [kind]])
   }
 
+  @Test("a failed upload is a problem at once only while nothing can be restored")
+  func firstUpload() {
+    var thresholds = MetricThresholds()
+    var metrics = ["keelson_archive_active": 1.0, "keelson_archive_upload_failures_total": 1]
+    #expect(thresholds.problems(in: metrics, at: 0).map(\.kind) == [.archiveLags])
+
+    metrics["keelson_archive_restorable_revision"] = 7
+    #expect(thresholds.problems(in: metrics, at: 0).isEmpty)
+  }
+
   @Test("a failed snapshot is a problem until the next one succeeds")
   func snapshots() {
     var thresholds = MetricThresholds()

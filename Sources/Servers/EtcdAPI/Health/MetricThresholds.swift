@@ -28,7 +28,14 @@ struct MetricThresholds {
           advice: "It did more than 5 times in half an hour. A disk or the network may be slow."))
     }
 
-    if value("keelson_archive_restorable_age_seconds") > 60 {
+    // A target that has never worked, as after a wrong setting, gets no minute of grace.
+    let archiveFailures =
+      value("keelson_archive_upload_failures_total")
+      + value("keelson_archive_backup_failures_total")
+    let hasNeverWorked =
+      archiveFailures > 0 && value("keelson_archive_active") > 0
+      && value("keelson_archive_restorable_revision") == 0
+    if hasNeverWorked || value("keelson_archive_restorable_age_seconds") > 60 {
       let advice = "Check that the leader can write to the backup target. Its log has the error."
       found.append(Problem(.archiveLags, .error, "changes are not backed up", advice: advice))
     }
