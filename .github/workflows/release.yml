@@ -92,7 +92,7 @@ jobs:
           PAGES: ${{ github.server_url }}/${{ github.repository }}/blob/${{ github.ref_name }}
         run: |
           awk '/^## / { section++; next } section == 1' CHANGELOG.md | sed "s|](docs/|]($PAGES/docs/|g" > notes.md
-          echo "Read [the upgrade steps]($PAGES/docs/upgrading.md) first." >> notes.md
+          echo "Read [the upgrade steps]($PAGES/docs/operate/upgrade.md) first." >> notes.md
           echo "The image is \`$REGISTRY/keelson:${GITHUB_REF_NAME#v}\`, and the charts are below \`oci://$REGISTRY/charts\`." >> notes.md
           [ -d parts/arm64 ] || echo "This release has no files for arm64, because their build or their tests failed." >> notes.md
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "Keelson ${GITHUB_REF_NAME#v}" --notes-file notes.md publish/*

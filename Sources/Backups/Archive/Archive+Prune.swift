@@ -170,7 +170,7 @@ extension Archive {
   package var versioningWarning: String? {
     guard target.isVersioned else { return nil }
     return
-      "the bucket is versioned, so deletions free space only with a lifecycle rule for noncurrent versions (docs/backups.md)"
+      "the bucket is versioned, so deletions free space only with a lifecycle rule for noncurrent versions (docs/reference/backups.md)"
   }
 
   /// Deletes the data and the unfinished uploads of backups that were interrupted long ago.

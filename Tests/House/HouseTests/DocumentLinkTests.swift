@@ -67,4 +67,34 @@ struct DocumentLinkTests {
     }
     #expect(followed > 50)
   }
+
+  @Test("lead from the programs' messages and comments to pages that exist")
+  func sources() throws {
+    let root = ImportDirectionTests.root
+    let files = try FileManager.default.subpathsOfDirectory(atPath: root.path + "/Sources")
+    var pages: Set<String> = []
+    for file in files where file.hasSuffix(".swift") {
+      let text = try String(contentsOf: root.appending(path: "Sources/" + file), encoding: .utf8)
+      // A regular expression would take long to search all sources.
+      for rest in text.components(separatedBy: "docs/").dropFirst() {
+        guard let page = rest.prefix(100).prefixMatch(of: /[\w\/-]+\.md/) else { continue }
+        pages.insert("docs/" + page.output)
+      }
+    }
+
+    #expect(pages.count > 5)
+    let missing = pages.filter { !FileManager.default.fileExists(atPath: root.path + "/" + $0) }
+    #expect(missing.isEmpty)
+  }
+
+  @Test(
+    "lead from the messages of released programs to pages that exist",
+    arguments: [
+      "access", "backups", "certificates", "clusters", "compaction", "leaks", "limits", "migrating",
+      "mirror", "operating", "reference/limits",
+    ])
+  func released(_ page: String) throws {
+    let text = try Self.prose(of: ImportDirectionTests.root.appending(path: "docs/\(page).md"))
+    #expect(text.contains("]("))
+  }
 }

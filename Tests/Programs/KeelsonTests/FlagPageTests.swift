@@ -17,7 +17,7 @@ struct FlagPageTests {
 
     Each flag can also be set by an environment variable: for `--data-dir`, `KEELSON_DATA_DIR` or `ETCD_DATA_DIR`.
     The settings of a kube-apiserver, and those for proxying, have only the `KEELSON_` form.
-    [operating.md](../operating.md#flags-environment-configuration-file) explains precedence and the configuration file.
+    [Configure a member](../operate/configure-a-member.md) explains precedence and the configuration file.
     Durations are written as `1h30m` or `7d`, and sizes as `1048576`, `500Mi` or `2G`. Lists are separated by commas.
     If a flag's type is a unit, a plain number has that unit. A duration or a size also works, if it is a whole number of the unit:
     `--election-timeout 2s` means `--election-timeout 2000`.

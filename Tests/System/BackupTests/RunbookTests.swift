@@ -11,14 +11,17 @@ import Testing
 struct RunbookTests {
   /// Defines a shell function for each block of commands under a heading: `NAME1`, `NAME2` and so on.
   private func recipes(_ name: String, _ page: String, _ heading: String) throws -> String {
-    let text = try String(contentsOfFile: Programs.packageRoot + "/docs/" + page, encoding: .utf8)
+    let path = Programs.packageRoot + "/docs/operate/" + page
+    let text = try String(contentsOfFile: path, encoding: .utf8)
     let rest = text[try #require(text.range(of: "\n## \(heading)\n")).upperBound...]
     let section = rest[..<(rest.range(of: "\n## ")?.lowerBound ?? rest.endIndex)]
-    return section.matches(of: /(?s)```sh\n(.*?)```/).enumerated().map { number, block in
-      #expect(block.1.split(separator: "\n").filter { $0.contains(/\S/) }.count <= 5)
-      let commands = block.1.replacing(/\ (\/etc\/|\/var\/)/) { " $ROOT\($0.1)" }
+    return section.matches(of: /(?s)```(sh|console)\n(.*?)```/).enumerated().map { number, block in
+      let lines = block.2.split(separator: "\n")
+      let typed = block.1 == "sh" ? lines : lines.compactMap { $0.wholeMatch(of: /\w*\$ (.*)/)?.1 }
+      let commands = typed.joined(separator: "\n").replacing("sudo ", with: "")
+        .replacing(/([ "])(\/etc\/|\/var\/)/) { "\($0.1)$ROOT\($0.2)" }
         .replacing("https://10.0.0.2:2380", with: "$PEER_URL").replacing(" m2 ", with: " $NAME ")
-        .replacing("m3=10.0.0.5", with: "$MOVED").replacing("d713ac56fc94e2db", with: "$ID")
+        .replacing("m3=10.0.0.5", with: "$MOVED").replacing(/\b[0-9a-f]{16}\b/, with: "$ID")
         .replacing("https://10.0.0.5:2380", with: "$PEER_URL")
       return "\(name)\(number + 1)() {\n\(commands)\n}\n"
     }.joined()
@@ -66,12 +69,11 @@ struct RunbookTests {
 
       """
     let functions =
-      try recipes("deleted", "backups.md", "I deleted something")
-      + recipes("lost", "backups.md", "I lost the cluster")
-      + recipes("quorum", "backups.md", "I lost the quorum")
-      + recipes("full", "backups.md", "The disk is full")
-      + recipes("move", "clusters.md", "Moving a member")
-      + recipes("remove", "clusters.md", "Removing a member")
+      try recipes("lost", "restore-a-backup.md", "Restore the store")
+      + recipes("disk", "recover-a-cluster.md", "Replace a lost disk")
+      + recipes("quorum", "recover-a-cluster.md", "Continue after the loss of the quorum")
+      + recipes("full", "manage-history-and-space.md", "When the disk is full")
+      + recipes("move", "run-a-cluster.md", "Move a member")
 
     let folders = try [Programs.ours("keelson"), Programs.peer("bin/kubectl")].map {
       URL(filePath: $0).deletingLastPathComponent().path
@@ -92,7 +94,7 @@ struct RunbookTests {
     try await run(
       """
       on m1 kube delete namespace shop
-      on m2 deleted1
+      on m2 keelsonctl kube recover namespace/shop --yes
       each has_shop
 
       revision=$(on m2 keelsonctl endpoint status -w fields | sed -n 's/^"Revision" : //p')
@@ -103,10 +105,11 @@ struct RunbookTests {
       on m1 install
       mkdir m3/old-log
       find m3/wal/ -mindepth 1 -maxdepth 1 ! -name lost+found -exec mv -t m3/old-log {} +
-      each lost2
+      on m3 lost2
       each lost3
+      each lost4
       each has_shop
-      on m3 lost4
+      on m3 keelsonctl cluster check --voters 3
 
       keelsonctl cluster add $ADDED --dir new > instructions
       on m4 install
@@ -135,10 +138,11 @@ struct RunbookTests {
       for NAME in m2 m3; do
         PEER_URL=$(. $NAME/etc/keelson/keelson.env; echo $KEELSON_INITIAL_ADVERTISE_PEER_URLS)
         on m1 quorum2
-        on $NAME quorum3
+        if [ $NAME = m2 ]; then on m2 quorum3; fi
+        on $NAME quorum4
         on $NAME has_shop
       done
-      on m2 quorum4
+      on m2 quorum5
       [ "$(on m1 keelsonctl backup list | grep -c '^Timeline')" -ge 2 ]
       """)
   }
@@ -159,7 +163,7 @@ struct RunbookTests {
 
       on m1 systemctl stop keelson
       rm -r m1/var/lib/keelson/*
-      on m1 systemctl start keelson
+      on m1 disk1
       on m1 has_shop
       has_votes
 
@@ -185,7 +189,7 @@ struct RunbookTests {
       has_votes
       healthy
 
-      on m1 remove1
+      on m1 keelsonctl member remove $ID
       await 'permanently removed' m3/log
       healthy
       """)
@@ -204,6 +208,7 @@ struct RunbookTests {
       await '"level":"\\(fatal\\|critical\\)"' m3/log
       mount -o remount,size=900m m3/var/lib/keelson
       on m3 full1
+      on m3 keelsonctl cluster check --voters 3
       on m3 has_shop
       """,
       setup: "mount -t tmpfs -o size=400m tmpfs m3/var/lib/keelson",

@@ -7,7 +7,7 @@ struct ConfigurationFileTests {
   @Test("starts the first of three members, and the others with their own names and addresses")
   func starts() async throws {
     let sample = try Documents.block(
-      of: "docs/operating.md", under: "## Flags, environment, configuration file")
+      of: "docs/operate/configure-a-member.md", under: "## Use a configuration file")
     let folder = try TemporaryDirectory()
     let control = try Programs.ours("keelsonctl")
     // Three local ports for each member, and the certificates that the sample names.

@@ -6,11 +6,10 @@ import Testing
   "the sessions in the documents",
   .serialized, .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct SessionTests {
-  /// Masks ages, hashes, sizes, addresses and the member, and the widths that they have in a table.
+  /// Masks ages, hashes, sizes and addresses, and the widths that they have in a table.
   private static func masked(_ line: String) -> String {
     line.replacing(/\b\d+s$/, with: "AGE")
       .replacing(/\| [0-9a-f]{6,8} \|/, with: "| HASH |")
-      .replacing(/memberID:\d+/, with: "memberID:M")
       .replacing(/\b10\.\d+\.\d+\.\d+\b/, with: "ADDRESS")
       .replacing(/\d+(\.\d+)? [kM]?B/, with: "SIZE")
       .replacing(/-{2,}/, with: "--").replacing(/\ {2,}/, with: " ")
@@ -22,24 +21,13 @@ struct SessionTests {
   private static let released = "Tests/System/ExampleTests/Released/sessions-0.3.0.txt"
 
   @Test(
-    "the session produces the output that is shown",
+    "a session of 0.3.0's manual produces the output that it showed",
     arguments: [
-      ("README.md", "## A session", [kubernetes, "https://127.0.0.1:\(LoopbackPorts.next())"]),
-      ("docs/review.md", nil, [kubernetes, "https://127.0.0.1:\(LoopbackPorts.next())"]),
-      ("docs/backups.md", "## Snapshots", []),
-      (released, "## README", [kubernetes, "https://127.0.0.1:\(LoopbackPorts.next())"]),
-      (released, "## Snapshots", []),
-      ("docs/compaction.md", "## When the store is full", ["--quota-backend-bytes", "200000"]),
-      ("docs/recipes/barriers.md", "## A session", []),
-      ("docs/recipes/discovery.md", "## A session", []),
-      ("docs/recipes/sequences.md", "## A session", []),
-      ("docs/recipes/transactions.md", "## A session", []),
+      ("## README", [kubernetes, "https://127.0.0.1:\(LoopbackPorts.next())"]),
+      ("## Snapshots", []),
     ])
-  func session(_ document: String, _ heading: String?, _ flags: [String]) async throws {
-    let blocks =
-      try heading.map { [try Documents.block(of: document, under: $0)] }
-      ?? Documents.text(document).matches(of: /(?s)```console\n(.*?\n)```/).map { String($0.1) }
-    let steps = Documents.session(blocks.joined())
+  func session(_ heading: String, _ flags: [String]) async throws {
+    let steps = Documents.session(try Documents.block(of: Self.released, under: heading))
     #expect(steps.count > 3)
     try await withServer(.keelson, flags: flags) { server in
       try FileManager.default.createSymbolicLink(

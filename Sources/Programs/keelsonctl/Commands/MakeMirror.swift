@@ -13,7 +13,8 @@ struct MakeMirror: AsyncParsableCommand {
     discussion: """
       The command first copies all keys. Then it copies every change, until you interrupt it. If \
       the other store is down, it waits. Every 30 seconds it prints how many keys it has written. \
-      It does not copy leases, and it keeps the other store's own keys under /keelson/.
+      It does not copy leases, and it keeps the other store's own keys under /keelson/. Unlike \
+      migrate-from, it does not pause that store's controllers.
 
       If a key is deleted while the command is not running, it stays in the copy. To remove such \
       keys, start the command again with --prune. Or use --rev with the revision that the command \

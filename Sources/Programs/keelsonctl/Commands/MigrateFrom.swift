@@ -10,7 +10,8 @@ struct MigrateFrom: AsyncParsableCommand {
     usage: "keelsonctl migrate-from [options] <source endpoints>",
     discussion: """
       The old store continues to work. The command copies all its keys, and then every new \
-      change. Changes of one transaction are copied in one transaction.
+      change. Changes of one transaction are copied in one transaction, or in several if they \
+      exceed --max-txn-ops or 1 MiB.
 
       With --cut-over, the command waits until there have been no writes to the old store for some \
       time (--quiet). Then it copies the leases, each with its full time to live, compares both \

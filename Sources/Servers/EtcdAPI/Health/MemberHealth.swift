@@ -61,12 +61,12 @@ package final class MemberHealth: Sendable {
         member.isHung
         ? "This member hangs. Check its disk."
         : "Writes and most reads wait until a majority of the members is connected."
-          + " Start the missing members. If they are lost, see docs/clusters.md."
+          + " Start the missing members. If they are lost, see docs/operate/recover-a-cluster.md."
       found.append(Problem(.noLeader, .error, "there is no leader", advice: advice))
     }
     if member.isSplit {
       let advice =
-        "Both sides may accept writes. Stop the members of the unwanted history. See docs/clusters.md."
+        "Both sides may accept writes. Stop the members of the unwanted history. See docs/operate/recover-a-cluster.md."
       found.append(
         Problem(.twoHistories, .error, "another member has a different history", advice: advice))
     }

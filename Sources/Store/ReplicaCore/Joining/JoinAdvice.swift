@@ -44,7 +44,7 @@ package struct JoinAdvice: Error, Hashable, Sendable, CustomStringConvertible {
     two members have different histories under one cluster ID, and exchange no data. One side was \
     restored, started with --force-new-cluster, or bootstrapped on new disks, and each may have \
     writes that the other lacks. Stop the members of the unwanted history, and move their data aside \
-    (docs/clusters.md, "Two histories")
+    (docs/operate/recover-a-cluster.md, "Two histories")
     """)
 
   package static let noLeader = JoinAdvice(

@@ -4,7 +4,7 @@ import KeelsonRaft
 
 @testable import KeelsonReplicaCore
 
-/// A cluster of three that has changed as docs/clusters.md says. No machine's flags are updated
+/// A cluster of three that has changed as the manual says. No machine's flags are updated
 /// for a change of another.
 extension JoinModel {
   /// The value is a position in `site`, where the newest machine is last.

@@ -99,7 +99,7 @@ struct ClusterModel {
   }
 
   /// The members that the cluster would recognise on their saved image. An image without a timeline needs a member of its time
-  /// that has kept its disk (docs/clusters.md).
+  /// that has kept its disk.
   var restorable: [Int] {
     members.filter {
       self[$0].hasImage && self[$0].imageWitnesses?.isDisjoint(with: members) != true

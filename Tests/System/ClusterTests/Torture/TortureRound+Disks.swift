@@ -98,7 +98,7 @@ extension TortureRound {
     return true
   }
 
-  /// Restores an image by the rules of docs/clusters.md: the member starts while the leader and all other members run.
+  /// Restores an image safely: the member starts while the leader and all other members run.
   func rollBack() async throws -> Bool {
     guard model.voters.count > 2, let index = pick(model.restorable)
     else { return false }

@@ -11,7 +11,6 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[4]
 VERSION = "Sources/Base/Primitives/Version.swift"
 LEVEL = "Sources/Base/Primitives/FeatureLevel.swift"
-PAGES = ["CHANGELOG.md", "docs/upgrading.md"]
 GIT = "git -c user.name=test -c user.email=test@example.com"
 
 
@@ -51,8 +50,7 @@ class Scripts(unittest.TestCase):
     def set_version(self, version, chart, date="unreleased"):
         self.write(VERSION, f'static let keelson = "{version}"\n')
         self.write("charts/keelson/Chart.yaml", f'version: {chart}\nappVersion: "{version}"\n')
-        for page in PAGES:
-            self.write(page, f"## {version} ({date})\n")
+        self.write("CHANGELOG.md", f"## {version} ({date})\n")
 
     def shell(self, command, error=""):
         environment = {"PATH": os.environ["PATH"], "DOCKER": "true", "HOME": str(self.root / ".git")}
@@ -80,7 +78,7 @@ class Scripts(unittest.TestCase):
     def test_a_tag_needs_dates_and_an_address(self):
         self.shell(f"git init && git add . && {GIT} commit -m first && scripts/check-release")
         self.shell("TAG=v1.9.0 scripts/check-release", error="is v1.10.0, not v1.9.0")
-        self.shell("git tag v1.10.0 && scripts/check-release", error="no date in CHANGELOG.md and docs/upgrading.md")
+        self.shell("git tag v1.10.0 && scripts/check-release", error="no date in CHANGELOG.md")
 
         self.release()
         self.shell("scripts/check-release", error="clean checkout")

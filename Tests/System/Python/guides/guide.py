@@ -14,6 +14,8 @@ from machine import CHECKOUT, Machine, Result, prepare
 from page import FIRST_MACHINE, Command, File, Page, matches
 
 ERROR = re.compile(r"(?i)error\b")
+# The manual says once that it leaves this line out.
+SETTINGS_NOTE = "Using the member's settings in "
 
 
 class Guide(unittest.TestCase):
@@ -106,7 +108,7 @@ class Guide(unittest.TestCase):
         self.judge(command, result)
 
     def judge(self, command: Command, result: Result) -> None:
-        printed = result.output.rstrip().splitlines()
+        printed = [line for line in result.output.rstrip().splitlines() if not line.startswith(SETTINGS_NOTE)]
         report = f"{self.page}, {command.heading}:\n$ {command.text}\n{result.output}(exit code {result.code})"
 
         shown = command.shown

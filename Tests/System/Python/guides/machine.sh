@@ -8,6 +8,7 @@ mount -t tmpfs tmpfs /run
 mkdir /run/shared /run/keelson-programs
 mount --bind "$SHARED" /run/shared
 mount --bind "$PROGRAMS" /run/keelson-programs
+mount --bind -o ro "$CHECKOUT" "$CHECKOUT"
 
 # Changes to these folders stay on the machine.
 for folder in /etc /home /usr/local /usr/share/doc; do

@@ -103,7 +103,7 @@ def matches(shown: Sequence[str], printed: Sequence[str], varying: Sequence[str]
             for pattern in [*varying, *VARYING]:
                 line = re.sub(pattern, "#", line)
             # The widths of a table's columns vary with its cells.
-            yield re.sub(r"-{2,}", "--", " ".join(line.split()))
+            yield re.sub(r"([-─])\1+", r"\1\1", " ".join(line.split()))
 
     pattern = "".join(r"(.*\n)*?" if line == "…" else re.escape(line).replace("…", ".*") + "\n" for line in masked(shown))
     return re.fullmatch(pattern, "".join(line + "\n" for line in masked(printed))) is not None

@@ -44,7 +44,7 @@ class Essentials(Release):
         self.assertEqual({(heading, int(index or 0)) for heading, index in calls}, blocks)
 
     def test_install_scale_and_restart(self) -> None:
-        self.recipe("Helm chart of Keelson")
+        self.recipe("Run Keelson in Kubernetes")
         self.assertIn("kube-system", self.recipe("The Kubernetes API"))
         self.recipe("The Kubernetes API", 1)
         self.assertIn("ann", kubectl("--kubeconfig", self.folder / "ann.kubeconfig", "auth", "whoami"))

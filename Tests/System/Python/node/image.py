@@ -1,4 +1,4 @@
-"""Runs the release's image under containerd, as docs/operating.md shows it for Docker."""
+"""Runs the release's image under containerd, as docs/start/install.md shows it for Docker."""
 
 import json
 import re
@@ -14,7 +14,7 @@ from node import Node, single_member
 from processes import CHECKOUT, create, get, kubectl, log_tails, note, run, until
 from readme import check_session
 
-GUIDE = code_blocks("docs/operating.md")
+GUIDE = code_blocks("docs/start/install.md")
 DOCUMENTS = "/usr/share/doc/keelson"
 WORK = Path("/var/lib/work")
 NO_RIGHTS = {"runAsNonRoot": True, "allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}}

@@ -1,4 +1,4 @@
-"""Deletes a namespace with a running StatefulSet and an encrypted Secret, and recovers it as in docs/backups.md."""
+"""Deletes a namespace with a running StatefulSet and an encrypted Secret, and recovers it."""
 
 import time
 from collections.abc import Callable

@@ -15,7 +15,7 @@ from processes import CHECKOUT, CommandError, create, get, kubectl, log_tails, n
 
 CHART = CHECKOUT / "charts/keelson"
 RECIPES = code_blocks("charts/keelson/README.md")
-BUILD_COMMAND = RECIPES["Helm chart of Keelson"][0].splitlines()[0]
+BUILD_COMMAND = RECIPES["Run Keelson in Kubernetes"][0].splitlines()[0]
 # Each installation gets these, so that pods fit on the node and are noticed sooner. The time to fail stays the same.
 VALUES = {
     "image": {"repository": "registry.example.com/keelson", "tag": BUILD_COMMAND.split(":")[1].split()[0], "pullPolicy": "Never"},

@@ -1,0 +1,113 @@
+"""Makes the slips behind the messages of docs/troubleshooting.md, so that a search for each message keeps finding its remedy."""
+
+import re
+import tempfile
+import unittest
+from pathlib import Path
+
+from machine import CHECKOUT, Machine, prepare
+
+OTHER_PORTS = "--listen-client-urls http://127.0.0.1:12379 --listen-peer-urls http://127.0.0.1:12380"
+AS_ANN = "--kubeconfig ann.kubeconfig"
+WITHOUT_ROOT = "setpriv --reuid 1000 --regid 1000 --clear-groups"
+APPLY = "kubectl keelson apply -n shop"
+RESTORE = "keelsonctl backup restore --data-dir restored"
+
+
+def config_map(name: str, fields: str = "") -> str:
+    return f"echo '{{apiVersion: v1, kind: ConfigMap, metadata: {{name: {name}}}{fields}}}'"
+
+
+# The steps run in order on one machine. A step with a message must fail with it, and the others must succeed.
+STEPS = [
+    ("cannot connect to 127.0.0.1:2379: connection refused", "keelsonctl get key --dial-timeout 200ms"),
+    ("is a flag of kube-apiserver", "keelson --etcd-servers http://127.0.0.1:2379"),
+    ("", "etcd --data-dir etcd 2> etcd.log &\neventually etcdctl put key value\nkill $!\nwait $! || true"),
+    ("is the data directory of etcd", "keelson --data-dir etcd"),
+    ("", "start_member\nkubectl create namespace shop\nkubectl keelson user ann -n shop --clusterrole edit"),
+    ("address already in use", "keelson --data-dir second"),
+    ("is in use by another process", f"keelson --data-dir /var/lib/keelson {OTHER_PORTS}"),
+    ("admin.kubeconfig: permission denied", f"{WITHOUT_ROOT} kubectl --kubeconfig /var/lib/keelson/kube/admin.kubeconfig get pods"),
+    ("Cannot read the member's settings", f"{WITHOUT_ROOT} keelsonctl backup verify"),
+    ("x509: certificate is valid for", "kubectl --tls-server-name store.example.com get pods"),
+    ("", "keelsonctl cluster bootstrap other=127.0.0.1,12379,12380,16443 --dir other"),
+    ("x509: certificate signed by unknown authority", "kubectl --certificate-authority other/client/ca.crt get pods"),
+    ("it does not speak TLS there", "keelsonctl --endpoints https://127.0.0.1:2379 --dial-timeout 2s get key"),
+    ("its certificate is not trusted", "keelsonctl --endpoints https://127.0.0.1:6443 --dial-timeout 2s get key"),
+    ("", "other/other/start 2> other.log &\neventually grep 'ready to serve' other.log"),
+    ("the server wants a client certificate",
+     "keelsonctl --endpoints https://127.0.0.1:12379 --cacert other/client/ca.crt --dial-timeout 2s get key"),
+    ("flags cannot be placed before plugin name", f"kubectl {AS_ANN} keelson status"),
+    ("does not work through the Kubernetes API", "kubectl keelson revoke ann"),
+
+    ("cannot list resource", f"kubectl {AS_ANN} get secrets -n default"),
+    ('cannot read resource "history"', f"kubectl keelson history --since 1h {AS_ANN}"),
+    ('cannot recover resource "history"', f"kubectl keelson undo --since 1h --yes {AS_ANN}"),
+    ("You must be logged in to the server", f"keelsonctl kube revoke ann\nkubectl {AS_ANN} get pods"),
+
+    ("", f"mkdir -p app/more\n{config_map('a', ', immutable: true')} > app/a.yaml\n{config_map('b')} > app/more/b.yaml\n"
+         f"{APPLY} -R -f app --applyset app"),
+    ("--prune needs --selector or --applyset", f"{APPLY} -f app --prune"),
+    ("subfolders with manifests were not read", f"{APPLY} -f app --applyset app --prune"),
+    ("the file is empty", f": > app/more/b.yaml\n{APPLY} -R -f app --applyset app --prune"),
+    ("field is immutable", f"{config_map('a', ', immutable: true, data: {k: v}')} | {APPLY} -f - --applyset app"),
+    ("it is part of the apply set", f"{APPLY} -f app/a.yaml --applyset another"),
+    ("and no CustomResourceDefinition for the group",
+     "echo '{apiVersion: example.com/v1, kind: Foo, metadata: {name: a}}' | kubectl keelson validate -f -"),
+
+    ("", "kubectl create quota storage -n shop --hard keelson.dev/storage=20Ki\nhead -c 30000 /dev/zero > large"),
+    ("of its storage budget", "kubectl create configmap large -n shop --from-file large"),
+    ("request is too large", "head -c 1900000 /dev/zero | tr '\\0' x | keelsonctl put large"),
+    ("history does not reach back that far", "kubectl keelson get configmaps --at 3h"),
+    ("has no change by people or their tools that matches", "kubectl keelson undo --since 1h --author nobody --yes"),
+    ("--backup-target is needed", "keelsonctl backup list"),
+    ("the server doesn't have a resource type \"backups\"", "kubectl get backups"),
+
+    ("", "install -d -o keelson /mnt/backups\nopenssl rand -base64 32 > wrong.key\n(umask 77; openssl rand -base64 32 > /etc/keelson/key)\n"
+         "setting KEELSON_BACKUP_TARGET=file:///mnt/backups KEELSON_BACKUP_KEY_FILE=/etc/keelson/key"),
+    ("permission denied; give the process's user access", "systemctl restart keelson"),
+    ("", "chgrp keelson /etc/keelson/key\nchmod g+r /etc/keelson/key\nsystemctl start keelson\narchived\nsystemctl stop keelson"),
+    ("member is not empty", "keelsonctl backup restore --data-dir /var/lib/keelson"),
+    ("no key file is given", f"KEELSONCTL_MEMBER_SETTINGS= {RESTORE} --backup-target file:///mnt/backups"),
+    ("has the wrong key", f"{RESTORE} --backup-key-file wrong.key"),
+    ("is before the first backup", f"{RESTORE} --at 3h"),
+    ("is after the last archived change", f"{RESTORE} --at 0s"),
+    ("", "rm -r /var/lib/keelson/member\nkeelsonctl backup restore --data-dir /var/lib/keelson\nsystemctl start keelson\narchived"),
+    ("there are several timelines", RESTORE),
+    ("required revision has been compacted", "keelsonctl get key --rev 1"),
+
+    ("root user does not exist", "keelsonctl auth enable"),
+    ("", "keelsonctl user add root:secret\nkeelsonctl auth enable"),
+    ("user name is empty", "keelsonctl get key"),
+    ("", "systemctl stop keelson\nrm -r /var/lib/keelson/*\necho KEELSON_QUOTA_BACKEND_BYTES=20000 > /etc/keelson/keelson.env\n"
+         "systemctl start keelson"),
+    ("database space exceeded", "keelsonctl put large < large"),
+]
+# A cluster with a member that is down would take too long here. The tests of membership changes expect this text.
+ELSEWHERE = {"etcdserver: unhealthy cluster"}
+
+
+class Errors(unittest.TestCase):
+    def test_every_message_of_the_page_has_a_slip(self):
+        page = (CHECKOUT / "docs/troubleshooting.md").read_text().partition("\n## Problems that")[0]
+        self.assertEqual(set(re.findall(r"(?m)^\| `([^`]+)` \|", page)), {message for message, _ in STEPS if message} | ELSEWHERE)
+
+    def test_slips(self):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        prepare(folder)
+        machine = Machine("m1", folder, None)
+        self.addCleanup(machine.close)
+
+        for message, script in STEPS:
+            if not message:
+                machine.must_run(script)
+                continue
+
+            with self.subTest(message):
+                result = machine.run(script)
+                self.assertIn(message, result.output)
+                self.assertGreater(result.code, 0)
+
+
+if __name__ == "__main__":
+    unittest.main()
