@@ -9,7 +9,8 @@ struct ConformanceCase {
   /// The cases that Kubernetes does not pass either. See `KubernetesDialectTests`.
   private static let departures: [ByteString] = [
     "optionals/map_null_entry_no_such_key", "optionals/map_present_key_invalid_field",
-    "qualified_identifier_resolution/map_value_repeat_key", "int64_math/unary_minus_not_bool",
+    "qualified_identifier_resolution/map_value_repeat_key",
+    "qualified_identifier_resolution/map_key_float",
     "value_errors/indexof_out_of_range", "value_errors/lastindexof_out_of_range",
     "duration_converters/get_milliseconds",
     // Kubernetes has an earlier version of `format`.

@@ -72,7 +72,8 @@ final class AdmissionScope: @unchecked Sendable {
     let result: Result<ExpressionValue, EvaluationError>
     if let code = variable.code {
       do throws(EvaluationError) { result = .success(try evaluate(code)) } catch {
-        result = .failure(error)
+        // A fatal error ends only the variable's own evaluation.
+        result = .failure(error.isOverBudget ? error : EvaluationError(error.message))
       }
     } else {
       result = .failure(EvaluationError("composited variable \(name) fails to compile"))

@@ -31,18 +31,22 @@ extension Compiler {
     if name == "dyn", arguments.count == 1 {
       return Part(.dyn, arguments[0].code)
     }
-    let codes = arguments.map(\.code)
+    var codes = arguments.map(\.code)
     if let most = MathFunctions.extremes[name] {
-      return Part(.dyn) { frame in
+      return Part(.dyn) { [codes] frame in
         try frame.charge(1)
         let values = try codes.map { try $0(&frame) }
         return try MathFunctions.extreme(of: values, isGreatest: most, &frame)
       }
     }
     let isForPatches = name == PatchFunctions.escapeKey
-    guard let candidates = Function.all[name], allowsPatchTypes || !isForPatches else {
+    guard var candidates = Function.all[name], allowsPatchTypes || !isForPatches else {
       let plain = name.hasPrefix(".") ? ByteString(name.dropFirst()) : name
       return failure("undeclared reference to '\(plain)' (in container '')", at: offset)
+    }
+    // Kubernetes reverses only lists, so a `dyn` receiver must be one.
+    if name == ".reverse", solver.shape(arguments[0].type) != .string {
+      candidates.removeAll { $0.parameters[0] == .string }
     }
     let (fitting, type) = overloads(candidates, name, arguments, at: offset)
     checkLiteral(name, arguments, at: offset)
@@ -52,9 +56,14 @@ extension Compiler {
     if let pattern = constantPattern(name, arguments, at: offset) {
       return Part(type, PatternFunctions.code(name, pattern, codes))
     }
+    if name == ".distinct" || name == ".sort", fitting.count == 1 {
+      codes[0] = { [list = codes[0]] frame in
+        try EvaluationError.fatal { .list(try [list(&frame)].list(0)) }
+      }
+    }
     // A call that fits one overload is bound to it. `size` has one implementation for all types.
     let callable = fitting.count == 1 && !name.hasSuffix("size") ? fitting : candidates
-    return Part(type) { frame in
+    return Part(type) { [codes] frame in
       let values = try codes.map { try $0(&frame) }
       try frame.charge(1)
       for function in callable where function.accepts(values) {

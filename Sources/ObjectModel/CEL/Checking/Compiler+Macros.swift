@@ -25,8 +25,16 @@ extension Compiler {
       let key = loop.names.count == 2 ? types[0] : .dyn
       return Part(.map(solver.resolved(key), solver.resolved(body.type)), code.transformedMap)
     case .transformMapEntry: return Part(solver.resolved(body.type), code.transformedEntries)
-    case .sortBy: return Part(solver.resolved(range.type), code.sorted)
+    case .sortBy: return sorted(range, by: body, code)
     }
+  }
+
+  /// cel-go has an overload for each type of key. If only one fits, even a `dyn` receiver gives a list.
+  private mutating func sorted(_ list: Part, by key: Part, _ loop: Loop) -> Part {
+    let isBound = solver.resolved(key.type, isFinal: true) != .dyn
+    let isOpen = isBound && solver.shape(list.type) == .dyn
+    let type = isOpen ? .list(solver.open()) : solver.resolved(list.type)
+    return Part(type, loop.sorted(areKeyErrorsFatal: isBound))
   }
 
   mutating func expectBool(_ part: Part, at offset: Int) {
@@ -81,9 +89,9 @@ extension Compiler {
       guard let value = try Selection.content(of: try code(&frame)) else { return .optional(nil) }
       frame.locals[slot] = value
       let mapped = try body(&frame)
-      if !isFlat { return try OptionalFunctions.wrapped(mapped) }
+      if !isFlat { return OptionalFunctions.rewrapped(try OptionalFunctions.wrapped(mapped)) }
       guard case .optional = mapped else { throw EvaluationError.noOverload }
-      return mapped
+      return OptionalFunctions.rewrapped(mapped)
     }
   }
 }

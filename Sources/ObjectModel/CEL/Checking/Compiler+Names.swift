@@ -23,7 +23,8 @@ extension Compiler {
       let slot = local.slot
       return Part(local.type) { frame in
         try frame.charge(1)
-        return frame.locals[slot]
+        let value = try OptionalFunctions.usable(frame.locals[slot])
+        return OptionalFunctions.rewrapped(value)
       }
     }
     if let position = variables.firstIndex(where: { $0.name == name }) {
@@ -134,8 +135,11 @@ extension Compiler {
     default: fits = false
     }
     if !fits { mismatch(isOptional ? "_[?_]" : "_[_]", [operand, index], at: offset) }
+    if wraps { result = .optional(result) }
+    if wraps, type == .dyn { result = optionalElementType(of: operand, at: index) }
+
     let (operand, index) = (operand.code, index.code)
-    return Part(wraps ? .optional(result) : result) { frame in
+    return Part(result) { frame in
       let value = try operand(&frame)
       let key = try index(&frame)
       try frame.charge(1)
@@ -145,6 +149,18 @@ extension Compiler {
           ? .optional(Selection.optionalElement(key, of: value))
           : Selection.element(key, of: value))
     }
+  }
+
+  /// Returns the type of an optional element of a `dyn` container.
+  ///
+  /// cel-go has an overload for each kind of container, and the type is `dyn` if several fit. Only one fits an optional
+  /// container with a key that cannot be the index of a list. The use of the result then decides its type, but only
+  /// in the analysis of a new expression, because a stored one may not have a consistent use.
+  private mutating func optionalElementType(of container: Part, at key: Part) -> ExpressionType {
+    guard case .optional = solver.shape(container.type), !solver.assign(key.type, to: .int) else {
+      return .dyn
+    }
+    return .optional(inferredTypes == nil ? .dyn : solver.open())
   }
 
   /// Whether all types are `int`, `uint` or `double`, which are interchangeable as keys in map lookups.

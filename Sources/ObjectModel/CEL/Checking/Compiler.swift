@@ -97,7 +97,7 @@ struct Compiler {
     case .and(let terms): return logical("_&&_", terms, Operators.and, at: syntax.offset)
     case .or(let terms): return logical("_||_", terms, Operators.or, at: syntax.offset)
     case .conditional(let condition, let first, let second):
-      return conditional(part(condition), part(first), part(second), at: syntax.offset)
+      return conditional(part(condition), branch(first), branch(second), at: syntax.offset)
     case .list(let elements): return list(elements)
     case .map(let entries): return map(entries)
     case .message(let name, let fields): return message(name, fields, at: syntax.offset)
@@ -127,6 +127,18 @@ struct Compiler {
     let parts = terms.map { part($0) }
     for (syntax, part) in zip(terms, parts) { expectBool(part, at: syntax.offset) }
     return Part(.bool, code(parts.map(\.code)))
+  }
+
+  /// Compiles a branch of `?:`. cel-go passes on the result of a field selection or an index as it is.
+  private mutating func branch(_ syntax: Syntax) -> Part {
+    let part = part(syntax)
+    switch (syntax.kind, solver.shape(part.type)) {
+    case (.select, _), (.index, _): return part
+    case (_, .optional), (_, .dyn), (_, .parameter):
+      let code = part.code
+      return Part(part.type) { frame in OptionalFunctions.rewrapped(try code(&frame)) }
+    default: return part
+    }
   }
 
   private mutating func conditional(

@@ -12,10 +12,19 @@ enum Comparison {
   ) throws -> Bool {
     if try areEqual(left, right, &frame) { return true }
     if case .null = right { return false }
-
-    let isStrict = if case .extended = left { true } else { left.hasSchema }
-    if isStrict, left.typeName != right.typeName { throw EvaluationError.noOverload }
+    guard canCompare(left, with: right) else { throw EvaluationError.noOverload }
     return false
+  }
+
+  /// Returns whether two unequal values are merely unequal, and not an error.
+  static func canCompare(_ left: ExpressionValue, with right: ExpressionValue) -> Bool {
+    switch (left, right) {
+    case (.optional(let left?), .optional(let right?)): canCompare(left, with: right)
+    case (.extended(.lost), _): false
+    case (.extended(.quantity), .extended(.quantity(let right))): !right.isSum
+    case (.extended, _): left.typeName == right.typeName
+    default: !left.hasSchema || left.typeName == right.typeName
+    }
   }
 
   static func areEqual(
@@ -60,9 +69,19 @@ enum Comparison {
     }
     for index in 0..<left.count {
       try frame.traverse(1)
-      if try !areEqual(left.element(at: index), right.element(at: index), &frame) { return false }
+      let (own, other) = (try left.element(at: index), try right.element(at: index))
+      if try differ(own, other, hasSchema: left.hasSchema, &frame) { return false }
     }
     return true
+  }
+
+  /// Compares the elements of two lists or maps. Those of cel-go ignore a comparison that fails.
+  private static func differ(
+    _ left: ExpressionValue, _ right: ExpressionValue, hasSchema: Bool, _ frame: inout Frame
+  ) throws -> Bool {
+    if try areEqual(left, right, &frame) { return false }
+    if case .null = right { return true }
+    return hasSchema || canCompare(left, with: right)
   }
 
   private static func areEqual(
@@ -76,7 +95,7 @@ enum Comparison {
       let entry = try left.entry(at: index)
       if case .string(let key) = entry.key { try frame.work(Frame.lookupCost(key)) }
       guard let other = try right.counterpart(ofEntry: index, withKey: entry.key, in: left),
-        try areEqual(entry.value, other, &frame)
+        try !differ(entry.value, other, hasSchema: left.hasSchema, &frame)
       else { return false }
     }
     return true
@@ -151,6 +170,14 @@ enum Comparison {
     _ pairs: [(key: ExpressionValue, value: ExpressionValue)], _ frame: inout Frame
   ) throws -> [ExpressionValue] {
     try frame.charge(pairs.count)
+    if let first = pairs.first?.key {
+      guard pairs.allSatisfy({ $0.key.typeName == first.typeName }) else {
+        throw EvaluationError("list elements must have the same type")
+      }
+      // Even a single key must be of a type that has an order.
+      _ = try partialOrder(first, first, &frame)
+    }
+
     var pairs = pairs
     try pairs.sort {
       try frame.traverse(1)
@@ -175,7 +202,8 @@ extension ExtendedValue {
     case (.address(let left), .address(let right)): left.unmapped == right.unmapped
     case (.range(let left), .range(let right)): left.unmapped == right.unmapped
     case (.url(let left), .url(let right)): left == right
-    case (.quantity(let left), .quantity(let right)): left.billionths == right.billionths
+    case (.quantity(let left), .quantity(let right)):
+      !right.isSum && left.billionths == right.billionths
     case (.version(let left), .version(let right)): left.compare(to: right) == 0
     case (.format(let left), .format(let right)): left == right
     default: false

@@ -2,7 +2,7 @@ internal import KeelsonPrimitives
 
 /// Evaluates the comprehension macros, which iterate over a list or a map.
 struct Loop: Sendable {
-  let range: Code
+  var range: Code
   /// The number of iteration variables. One binds a list's element or a map's key. Two bind the index or key, and the
   /// value.
   let names: Int
@@ -111,10 +111,19 @@ struct Loop: Sendable {
   }
 
   /// Implements `sortBy`, where the body computes the sort key.
-  var sorted: Code {
+  func sorted(areKeyErrorsFatal: Bool) -> Code {
     { frame in
-      let pairs = try collect(&frame) { (key: try body(&$0), value: $0.locals[slot]) }
-      return .list(ListValue(try Comparison.sorted(pairs, &frame)))
+      var receiver = ExpressionValue.null
+      func pairs() throws -> [(key: ExpressionValue, value: ExpressionValue)] {
+        receiver = try range(&frame)
+        var loop = self
+        loop.range = { [receiver] _ in receiver }
+        return try loop.collect(&frame) { (key: try body(&$0), value: $0.locals[slot]) }
+      }
+
+      let unsorted = try areKeyErrorsFatal ? EvaluationError.fatal(pairs) : pairs()
+      guard case .list = receiver else { throw EvaluationError.noOverload }
+      return .list(ListValue(try Comparison.sorted(unsorted, &frame)))
     }
   }
 }

@@ -14,8 +14,7 @@ enum Operators {
       switch try operand(&frame) {
       case .int(let number): return .int(try checked(Int64(0).subtractingReportingOverflow(number)))
       case .double(let number): return .double(-number)
-      // Only `dyn` gets these past the type checker.
-      case .bool(let truth): return .bool(!truth)
+      // Only `dyn` gets a duration past the type checker.
       case .duration(let span): return try subtract(.duration(0), .duration(span))
       default: throw EvaluationError.noOverload
       }
@@ -74,11 +73,13 @@ enum Operators {
     }
   }
 
-  /// Returns the first error, to be thrown if no term decides the result. A cost limit error is rethrown immediately.
+  /// Returns the first error, to be thrown if no term decides the result. A fatal or cost limit error is rethrown.
   static func absorbed(
     _ error: any Error, after former: EvaluationError?
   ) throws -> EvaluationError {
-    guard let error = error as? EvaluationError, !error.isOverBudget else { throw error }
+    guard let error = error as? EvaluationError, !error.isOverBudget, !error.isFatal else {
+      throw error
+    }
     return former ?? error
   }
 
@@ -90,11 +91,15 @@ enum Operators {
       try frame.look(for: value)
       return try map.value(for: value) != nil
     case .list(let list):
+      var hasMismatch = false
       for index in 0..<list.count {
         try frame.charge(1)
         let element = try frame.read(list.element(at: index))
         if try Comparison.areEqual(value, element, &frame) { return true }
+        if list.hasSchema, !Comparison.canCompare(element, with: value) { hasMismatch = true }
       }
+      // Only the lists that Kubernetes implements itself report a comparison that has failed.
+      if hasMismatch { throw EvaluationError.noOverload }
       return false
     default: throw EvaluationError.noOverload
     }

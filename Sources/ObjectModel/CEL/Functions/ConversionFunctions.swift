@@ -71,7 +71,10 @@ enum ConversionFunctions {
         }
         return .duration(span)
       },
-      Function("duration(int) -> duration") { values, _ in .duration(try values.int(0)) },
+      // cel-go declares this overload, but has no such conversion.
+      Function("duration(int) -> duration") { _, _ in
+        throw conversion("int", "google.protobuf.Duration")
+      },
       Function("base64.encode(bytes) -> string") { values, frame in
         guard case .bytes(let bytes) = values[0] else { throw EvaluationError.noOverload }
         try frame.traverse(bytes.count)

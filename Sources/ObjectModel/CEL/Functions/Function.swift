@@ -11,21 +11,24 @@ struct Function: Sendable {
   let result: ExpressionType
   /// The number of type parameters in the signature.
   let typeParameters: Int
+  /// Whether the types of the arguments are checked before `body` runs.
+  private let isGuarded: Bool
   let body: Body
 
   /// Declares an overload with a signature such as `size(string) -> int`, or `(string).size() -> int` for a method.
   /// Single capital letters are type parameters.
-  init(_ signature: ByteString, _ body: @escaping Body) {
+  init(_ signature: ByteString, isGuarded: Bool = true, _ body: @escaping Body) {
     var reader = SignatureReader(signature)
     (name, parameters, result) = reader.read()
     typeParameters = reader.typeParameters.count
+    self.isGuarded = isGuarded
     self.body = body
   }
 
   /// Returns whether the runtime types of the arguments match this overload.
   func accepts(_ arguments: [ExpressionValue]) -> Bool {
     guard arguments.count == parameters.count else { return false }
-    return arguments.indices.allSatisfy { parameters[$0].accepts(arguments[$0]) }
+    return !isGuarded || arguments.indices.allSatisfy { parameters[$0].accepts(arguments[$0]) }
   }
 
   static let all: [ByteString: [Function]] = {

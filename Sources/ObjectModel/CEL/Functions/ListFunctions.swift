@@ -16,7 +16,7 @@ enum ListFunctions {
       Function("(list(\(type))).isSorted() -> bool", isSorted),
       Function("(list(\(type))).min() -> \(type)") { try extreme($0, isGreatest: false, &$1) },
       Function("(list(\(type))).max() -> \(type)") { try extreme($0, isGreatest: true, &$1) },
-      Function("(list(\(type))).sort() -> list(\(type))") { values, frame in
+      Function("(list(\(type))).sort() -> list(\(type))", isGuarded: false) { values, frame in
         let elements = try values.list(0).elements(&frame)
         return .list(ListValue(try Comparison.sorted(elements.map { ($0, $0) }, &frame)))
       },
@@ -44,7 +44,7 @@ enum ListFunctions {
         return try findIndex(of: values[1], in: list, (0..<list.count).reversed(), &frame)
       },
       Function("(list(A)).slice(int, int) -> list(A)", slice),
-      Function("(list(list(A))).flatten() -> list(A)") { values, frame in
+      Function("(list(list(A))).flatten() -> list(A)", isGuarded: false) { values, frame in
         .list(ListValue(try flattened(values.list(0), depth: 1, &frame)))
       },
       Function("(list(dyn)).flatten(int) -> list(dyn)") { values, frame in

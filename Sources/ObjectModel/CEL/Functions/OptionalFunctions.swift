@@ -17,7 +17,7 @@ enum OptionalFunctions {
       guard let value = try Selection.content(of: values[0]) else {
         throw EvaluationError("optional.none() dereference")
       }
-      return value
+      return try usable(value)
     },
     Function("(optional(A)).or(optional(A)) -> optional(A)") { values, _ in
       try Selection.content(of: values[0]) == nil ? values[1] : values[0]
@@ -38,8 +38,34 @@ enum OptionalFunctions {
       let value = try first(&frame)
       guard case .optional(let content) = value else { return value }
       guard let content else { return try second(&frame) }
-      return isValue ? content : value
+      return isValue ? try usable(content) : value
     }
+  }
+
+  /// Returns a value as a variable or a branch of `?:` yields it, and so `optMap` and `optFlatMap`.
+  ///
+  /// There cel-go turns the content of an optional into a Go value and back. Nested optionals collapse, and Kubernetes'
+  /// own types do not survive: the optional still has a value, but using it is an error. A policy that fails in
+  /// kube-apiserver for this reason must not admit a request here.
+  static func rewrapped(_ value: ExpressionValue) -> ExpressionValue {
+    guard case .optional(let content?) = value else { return value }
+
+    switch content {
+    case .optional(nil): return .optional(.null)
+    case .optional: return rewrapped(content)
+    case .type(let name): return .optional(.string(name))
+    case .extended(.format): return value
+    case .extended: return .optional(.extended(.lost))
+    default: return value
+    }
+  }
+
+  /// Returns a value, unless `rewrapped` has lost it.
+  static func usable(_ value: ExpressionValue) throws -> ExpressionValue {
+    guard case .extended(.lost) = value else { return value }
+    throw EvaluationError(
+      "unsupported conversion: an optional IP, CIDR, URL, quantity or version cannot pass through a "
+        + "variable, ?:, optMap or optFlatMap")
   }
 
   static func wrapped(_ value: ExpressionValue) throws -> ExpressionValue {

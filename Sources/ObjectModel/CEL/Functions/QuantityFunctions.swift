@@ -45,7 +45,7 @@ enum QuantityFunctions {
         .extended(.quantity(try quantity(values, 0).adding(operand(values))))
       },
       Function("(kubernetes.Quantity).sub(\(type)) -> kubernetes.Quantity") { values, _ in
-        .extended(.quantity(try quantity(values, 0).adding(operand(values).negated)))
+        .extended(.quantity(try quantity(values, 0).subtracting(operand(values))))
       },
     ]
   }

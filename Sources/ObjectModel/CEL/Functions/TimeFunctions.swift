@@ -21,8 +21,12 @@ enum TimeFunctions {
       Function("(timestamp).getMilliseconds() -> int") { values, _ in
         .int(Int64(try timestamp(values).nanoseconds / 1_000_000))
       },
-      Function("(timestamp).getMilliseconds(string) -> int") { values, _ in
-        .int(Int64(try timestamp(values).nanoseconds / 1_000_000))
+      Function("(timestamp).getMilliseconds(string) -> int") { values, frame in
+        let time = try timestamp(values)
+        // The zone changes nothing, but it must exist.
+        try frame.charge(10)
+        _ = try TimeZone.offset(values.string(1), at: time.seconds, frame.zones)
+        return .int(Int64(time.nanoseconds / 1_000_000))
       },
       Function("(duration).getHours() -> int") { values, _ in
         .int(try span(values) / 3_600_000_000_000)

@@ -5,9 +5,12 @@ extension Expression {
   public static func restriction(
     of source: ByteString, variables: [ExpressionVariable], allowsPatchTypes: Bool
   ) -> ByteString? {
-    guard
-      let tree = try? TypedSyntax(source, variables: variables, allowsPatchTypes: allowsPatchTypes)
-    else { return nil }
+    let tree: TypedSyntax
+    do throws(ExpressionIssues) {
+      tree = try TypedSyntax(source, variables: variables, allowsPatchTypes: allowsPatchTypes)
+    } catch {
+      return "compilation failed: \(error.text)"
+    }
 
     let errors = tree.restrictionErrors
     if !errors.isEmpty { return "compilation failed: \(ExpressionIssues(errors, in: source).text)" }
@@ -79,6 +82,12 @@ extension TypedSyntax {
     if function == "duration", case .constant(.int)? = arguments.first?.kind {
       return SyntaxError("invalid duration argument", at: arguments[0].offset)
     }
+    // cel-go takes the first argument for the pattern, also in the form in which it is the text.
+    if function == "matches", case .constant(.string(let text))? = arguments.first?.kind,
+      (try? RegularExpression(text)) == nil
+    {
+      return SyntaxError("invalid matches argument", at: arguments[0].offset)
+    }
     guard let receiver else { return nil }
     if name == "sign" || name == "reverse" && type(of: receiver) == .string {
       return SyntaxError(
@@ -109,8 +118,9 @@ extension TypedSyntax {
   private static func folded(_ syntax: Syntax) throws -> ExpressionValue? {
     switch syntax.kind {
     case .constant(let value): return value
-    case .list(let elements) where elements.isEmpty: return .list(ListValue([]))
-    case .map(let entries) where entries.isEmpty: return .map(try MapValue([]))
+    // No conversion and no index accepts a list or a map, so their content does not matter.
+    case .list where syntax.children.allSatisfy(isLiteral): return .list(ListValue([]))
+    case .map where syntax.children.allSatisfy(isLiteral): return .map(try MapValue([]))
     default: break
     }
     guard case .call(let name, nil, let arguments) = syntax.kind, arguments.count == 1,
@@ -123,6 +133,14 @@ extension TypedSyntax {
     }
     var frame = Frame(locals: 0, inputs: [], zones: nil, allowance: ExpressionLimits.callCost)
     return try function.body([value], &frame)
+  }
+
+  private static func isLiteral(_ syntax: Syntax) -> Bool {
+    switch syntax.kind {
+    case .constant: true
+    case .list, .map: syntax.children.allSatisfy(isLiteral)
+    default: false
+    }
   }
 
   /// Requires equal types in a literal. Unlike in type checking, `dyn` matches only itself.

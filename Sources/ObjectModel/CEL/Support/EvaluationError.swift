@@ -4,6 +4,8 @@ public struct EvaluationError: Error, Hashable, Sendable {
   public var message: ByteString
   /// Whether evaluation exceeded the cost limit. `&&` and `||` never absorb this error.
   public var isOverBudget = false
+  /// Whether the error ends the evaluation, like that of the cost limit.
+  private(set) var isFatal = false
 
   public init(_ message: ByteString) { self.message = message }
 
@@ -14,6 +16,19 @@ public struct EvaluationError: Error, Hashable, Sendable {
     error.isOverBudget = true
     return error
   }()
+
+  /// Runs `body`, and makes its error one that `&&`, `||`, `all` and `exists` cannot absorb.
+  ///
+  /// cel-go gives up the whole evaluation if it lacks the list from which to compute the cost of a sort or of
+  /// `distinct`.
+  static func fatal<Result>(_ body: () throws -> Result) throws -> Result {
+    do {
+      return try body()
+    } catch var error as EvaluationError {
+      error.isFatal = true
+      throw error
+    }
+  }
 
   static func noKey(_ name: ByteString) -> EvaluationError {
     EvaluationError("no such key: \(name)")

@@ -100,18 +100,15 @@ struct Parser {
     let symbol = isAt("!") ? "!" : "-"
     var count = 0
     while try take(symbol) { count += 1 }
-    var operand: Syntax
+    let operand: Syntax
     if symbol == "-", let number = try negativeNumber(at: start) {
       count -= 1
       operand = try postfix(number)
     } else {
       operand = try postfix(primary())
     }
-    // Pairs of operators cancel out, but one pair is kept so that the operand's type is still checked.
-    for _ in 0..<(count > 2 ? 2 - count % 2 : count) {
-      operand = try Syntax(.unary("\(symbol)_", operand), at: start)
-    }
-    return operand
+    // As in cel-go, pairs of operators cancel out before any type is checked.
+    return count % 2 == 0 ? operand : try Syntax(.unary("\(symbol)_", operand), at: start)
   }
 
   /// Parses a number together with its minus sign, because `Int64.min` has no positive counterpart.

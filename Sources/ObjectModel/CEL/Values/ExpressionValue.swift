@@ -98,6 +98,8 @@ public enum ExtendedValue: Sendable {
   case version(SemanticVersion)
   case format(NamedFormat)
   case access(AccessCheck)
+  /// What `OptionalFunctions.rewrapped` leaves of another extended value. Nothing accepts it.
+  case lost
 
   var typeName: ByteString {
     switch self {
@@ -108,6 +110,7 @@ public enum ExtendedValue: Sendable {
     case .version: "kubernetes.Semver"
     case .format: "kubernetes.NamedFormat"
     case .access(let check): check.stage.rawValue
+    case .lost: "error"
     }
   }
 }

@@ -3,7 +3,7 @@ public import KeelsonPrimitives
 /// A CEL map, either built by an expression or backed by input data.
 public final class MapValue: Sendable {
   public struct Entry: Sendable {
-    /// A boolean, an integer or a string.
+    /// Usually a boolean, an integer or a string.
     public var key: ExpressionValue
     public var value: ExpressionValue
 
@@ -25,23 +25,24 @@ public final class MapValue: Sendable {
   let depth: Int
   public let count: Int
 
-  /// Creates a map. Of several entries with one key, the last counts. Throws for an unsupported key type. Cost: O(n).
+  /// Creates a map. Of several entries with one key, the last counts. Throws for a key of bytes. Cost: O(n).
   public init(_ entries: [Entry]) throws(EvaluationError) {
     var positions = [MapKey: Int](minimumCapacity: entries.count)
     var distinct: [Entry] = []
     distinct.reserveCapacity(entries.count)
     var deepest = 0
     for entry in entries {
-      guard let key = MapKey(literal: entry.key) else {
-        throw EvaluationError("unsupported key type: \(entry.key.typeName)")
-      }
-      if let position = positions[key] {
+      if case .bytes = entry.key { throw EvaluationError("unsupported key type: bytes") }
+
+      // cel-go also takes a list or a map for a key, which then equals no other.
+      let key = MapKey(ofEntry: entry.key)
+      if let key, let position = positions[key] {
         distinct[position] = entry
       } else {
-        positions[key] = distinct.count
+        if let key { positions[key] = distinct.count }
         distinct.append(entry)
       }
-      deepest = max(deepest, entry.value.depth)
+      deepest = max(deepest, entry.key.depth, entry.value.depth)
     }
 
     storage = .entries(distinct, positions: positions)
@@ -74,7 +75,7 @@ public final class MapValue: Sendable {
   /// Returns the value for a key, if any. Equal numbers match even if their types differ.
   public func value(for key: ExpressionValue) throws(EvaluationError) -> ExpressionValue? {
     if case .entries(let entries, let positions) = storage {
-      return MapKey(key).flatMap { positions[$0] }.map { entries[$0].value }
+      return MapKey(ofEntry: key).flatMap { positions[$0] }.map { entries[$0].value }
     }
     if case .string(let name) = key { return try value(named: name) }
     if hasSchema { throw .noOverload }
@@ -153,6 +154,8 @@ enum MapKey: Hashable {
   /// An integer above `Int64.max`.
   case uint(UInt64)
   case string(ByteString)
+  /// The text of a value that only cel-go allows as a key, with its type.
+  case other(ByteString)
 
   /// Normalizes a lookup key; nil for a value that cannot be a key, such as a double with a fraction.
   init?(_ value: ExpressionValue) {
@@ -173,10 +176,15 @@ enum MapKey: Hashable {
     }
   }
 
-  /// Creates the key of a new entry. Unlike a lookup key, it cannot be a double.
-  init?(literal value: ExpressionValue) {
-    if case .double = value { return nil }
-    self.init(value)
+  /// Creates the key of an entry in a map that an expression builds; nil for a value that has no text.
+  init?(ofEntry value: ExpressionValue) {
+    if let key = MapKey(value) {
+      self = key
+    } else if case .null = value {
+      self = .other(value.typeName)
+    } else {
+      guard let text = try? StringConversion.text(value) else { return nil }
+      self = .other("\(value.typeName) \(text)")
+    }
   }
-
 }

@@ -8,13 +8,18 @@ public struct ScaledQuantity: Sendable {
   private let exact: Int128
   /// See `Quantity.scale(of:)`.
   private let scale: Int?
+  /// Whether this is the result of `add` or `sub`. In Kubernetes that is another Go type, which `==` accepts only as
+  /// its left operand.
+  private(set) var isSum = false
 
   private static let unit: Int128 = 1_000_000_000
 
   init?(_ text: ByteString) {
-    // A suffix alone means zero.
-    let hasNumber = text.first.map { $0 <= "9" } ?? true
-    let complete = hasNumber ? text : "0" + text
+    // A sign, a point or a suffix without digits means zero.
+    let sign = text.prefix(text.hasPrefix("+") || text.hasPrefix("-") ? 1 : 0)
+    let rest = text.dropFirst(sign.count)
+    let hasNumber = text.isEmpty || rest.utf8.first { $0 != UInt8(ascii: ".") }.map(isDigit) == true
+    let complete: ByteString = hasNumber ? text : "\(sign)0\(rest)"
     guard let quantity = Quantity(saturating: complete) else { return nil }
 
     exact = quantity.billionths
@@ -37,9 +42,19 @@ public struct ScaledQuantity: Sendable {
     return Int64(exactly: exact / Self.unit)
   }
 
-  var negated: ScaledQuantity { ScaledQuantity(billionths: -exact, scale: scale) }
+  func subtracting(_ other: ScaledQuantity) -> ScaledQuantity {
+    // Kubernetes negates in 64 bits while the result fits, and there the smallest integer stays negative.
+    let wraps = other.integer == .min && (integer ?? -1) >= 0
+    return adding(wraps ? other : ScaledQuantity(billionths: -other.exact, scale: other.scale))
+  }
 
   func adding(_ other: ScaledQuantity) -> ScaledQuantity {
+    var result = sum(with: other)
+    result.isSum = true
+    return result
+  }
+
+  private func sum(with other: ScaledQuantity) -> ScaledQuantity {
     let sum = billionths + other.billionths
     guard let scale, let otherScale = other.scale else {
       return ScaledQuantity(billionths: sum, scale: nil)
