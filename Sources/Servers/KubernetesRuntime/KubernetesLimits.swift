@@ -30,9 +30,10 @@ public enum KubernetesLimits {
   public static let listPageObjects: Int64 = 10_000
   /// The maximum stored size of the objects in one page. The rest follows in further pages.
   public static let listPageBytes = 32 * 1024 * 1024
-  /// The maximum number of selector indexes, and of those for one resource or one of its namespaces. Further selectors
-  /// scan, except field selectors across all namespaces.
+  /// The maximum number of selector indexes. Further selectors scan, except field selectors across
+  /// all namespaces.
   public static let selectorIndexes = 64
+  /// The maximum number of selector indexes for one resource, or for one of its namespaces.
   public static let selectorIndexesOfOnePrefix = 8
   /// How long an unused selector index is kept. After that, the next list builds it again.
   public static let selectorIndexIdleSeconds = 3_600
@@ -49,30 +50,32 @@ public enum KubernetesLimits {
   public static let webhookBytes = 128 * 1024 * 1024
   /// The size of the cached results of conversion webhooks. At the limit, the oldest are dropped.
   public static let convertedObjectBytes = 64 * 1024 * 1024
-  /// How long such a result is used, so that a corrected webhook takes effect.
+  /// How long the cached result of a conversion is used, so that a corrected webhook takes effect.
   public static let convertedObjectSeconds = 300
   /// The maximum number of idle webhook connections. At the limit, the least recently used one is closed.
   public static let idleWebhookConnections = 64
+  /// How long a connection to a webhook may be idle before it is closed.
   public static let idleWebhookSeconds: Int64 = 30
   /// The total timeout of all admission webhooks of one request, which then gets 504.
   public static let webhookSeconds: Int64 = 34
   /// The maximum number of reviews that wait for the token or the authorization webhook. More get 429.
   public static let waitingWebhookReviews = 4_096
-  /// The maximum size of a response of these webhooks.
+  /// The maximum size of a response of the token or authorization webhook. A larger one fails the
+  /// call.
   public static let webhookReviewBytes = 256 * 1024
   /// The size of the cache of a token or authorization webhook. At the limit, the older half is dropped.
   public static let cachedReviewBytes = 16 * 1024 * 1024
   /// The number of items at which a response for history or search ends.
   public static let inspectionItems = 100
-  /// The stored size of an object's versions at which it ends.
+  /// The stored size of an object's versions at which a page of its history ends.
   public static let inspectionBytes = 4 * 1024 * 1024
-  /// The time after which it ends with fewer.
+  /// The time after which a page of history or search ends with fewer items.
   public static let inspectionMilliseconds = 200
   /// The number of changes, over all its transactions, at which a page of the timeline ends.
   public static let timelineChanges = 1_000
   /// The maximum size of a transaction whose changes the timeline lists.
   public static let inspectedChanges = 20_000
-  /// The maximum size of a request to recover objects.
+  /// The maximum size of a request to recover objects. A larger one gets 400.
   public static let recoveryRequestBytes = 64 * 1024
   /// The timeout of the store check in `/readyz` and `/healthz`, as in kube-apiserver.
   public static let healthCheckSeconds: Int64 = 2
