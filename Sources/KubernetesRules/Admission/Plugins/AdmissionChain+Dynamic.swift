@@ -64,21 +64,16 @@ extension AdmissionChain {
     }
     var warnings = try policies.validate(
       request, in: namespace, records, auditingTo: auditAnnotations)
-    if operation == .delete, target.options.isPartOfCollection {
-      warnings += try validateWithoutName(request, in: namespace).filter { !warnings.contains($0) }
+    if operation == .delete, let unnamed = request.asCollection {
+      warnings += try validateAgain(unnamed, in: namespace).filter { !warnings.contains($0) }
     }
     try callValidatingWebhooks(about: request, in: namespace)
     return warnings
   }
 
-  /// Runs the validating policies as kube-apiserver does for an object of a collection, which is without its name.
-  /// A policy can forbid `deletecollection` only by that sign.
-  private func validateWithoutName(_ request: AdmissionAttributes, in namespace: Value?)
+  private func validateAgain(_ unnamed: AdmissionAttributes, in namespace: Value?)
     throws(APIError) -> [ByteString]
   {
-    var unnamed = request
-    unnamed.target.name = ""
-
     // Most policies have the same result again, which the audit log must show only once.
     let annotations = AuditAnnotations()
     defer { auditAnnotations?.merge(annotations) }

@@ -48,8 +48,18 @@ public struct AdmissionAttributes: Sendable {
     for (field, text) in [
       ("name", target.name), ("namespace", namespace), ("subResource", subresource),
       ("requestSubResource", subresource),
-    ] where !text.isEmpty || field == "name" { request[field] = .string(text) }
+    ] where !text.isEmpty { request[field] = .string(text) }
+    if target.name.isEmpty, !target.options.isPartOfCollection { request["name"] = "" }
     return .object(request)
+  }
+
+  /// The request as kube-apiserver presents an object of a `deletecollection`, which is without its name. Expressions
+  /// recognize a collection only by that sign. Nil for all other requests.
+  var asCollection: Self? {
+    guard target.options.isPartOfCollection else { return nil }
+    var unnamed = self
+    unnamed.target.name = ""
+    return unnamed
   }
 
   /// Returns the objects' kind in the matched version. A subresource with its own kind keeps it.

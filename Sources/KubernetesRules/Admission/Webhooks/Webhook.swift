@@ -58,7 +58,7 @@ struct Webhook: Sendable {
   ) throws(APIError) -> WebhookCall? {
     guard let matched = matcher.match(request, in: namespace) else { return nil }
     if !conditions.expressions.isEmpty {
-      switch conditions.outcome(AdmissionScope(request, as: matched, in: namespace)) {
+      switch outcomeOfConditions(request, as: matched, in: namespace) {
       case .met: break
       case .unmet: return nil
       case .failed(let message):
@@ -76,5 +76,14 @@ struct Webhook: Sendable {
       }
     }
     return WebhookCall(webhook: self, request: request, matched: matched)
+  }
+
+  /// An object of a collection escapes the webhook only if the conditions are unmet with its name, and without it.
+  private func outcomeOfConditions(
+    _ request: AdmissionAttributes, as matched: MatchedResource, in namespace: Value?
+  ) -> MatchConditions.Outcome {
+    let outcome = conditions.outcome(AdmissionScope(request, as: matched, in: namespace))
+    guard case .unmet = outcome, let unnamed = request.asCollection else { return outcome }
+    return conditions.outcome(AdmissionScope(unnamed, as: matched, in: namespace))
   }
 }

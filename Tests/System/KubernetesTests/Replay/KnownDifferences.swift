@@ -77,7 +77,7 @@ struct KnownDifference {
     KnownDifference(
       what: "in a `deletecollection`, the rules and expressions of policies see each object's name",
       reason:
-        "in kube-apiserver the name is empty, which is a way around a policy that protects an object by name. Webhooks get the empty name from both servers",
+        "kube-apiserver leaves the name out, which can be a way around a policy that protects an object by name. Keelson judges each object both with its name and without it",
       test: (
         "System/Python/review/admission.py",
         "test_deleting_a_collection_is_no_way_around_a_protected_name"

@@ -86,10 +86,10 @@ class Policies(AdmissionCase):
         self.assertEqual(member.status(MAPS, "DELETE"), 422)
         self.assertEqual(member.status(MAPS + "/kept"), 200)
 
-    def test_a_policy_can_forbid_deleting_a_collection_by_the_empty_name(self):
+    def test_a_policy_can_forbid_deleting_a_collection_by_the_missing_name(self):
         member = Cluster(self)
         member.create(MAPS, named("a"))
-        self.add_policy(member, "singly", "request.name != ''", ["Deny"])
+        self.add_policy(member, "singly", "has(request.name)", ["Deny"])
         self.assertEqual(member.status(MAPS, "DELETE"), 422)
         self.assertEqual(member.status(MAPS + "/a", "DELETE"), 200)
 
@@ -231,7 +231,8 @@ class Webhooks(AdmissionCase):
     def test_a_webhook_recognizes_the_deletion_of_a_collection(self):
         member = Cluster(self)
         member.create(core("secrets"), named("a"))
-        self.register(member, "validating", "allow", resource="secrets")
+        conditions = [{"name": "collection", "expression": "request.operation == 'DELETE' && !has(request.name)"}]
+        self.register(member, "validating", "allow", resource="secrets", matchConditions=conditions)
         member.must("DELETE", core("secrets"))
         self.assertEqual((self.request.get("name"), self.request["oldObject"]["metadata"]["name"]), (None, "a"))
 
