@@ -72,7 +72,9 @@ struct KubeRotateTokenKey: AsyncParsableCommand {
     if let names = names(where: { $0?.signsTokensWithFile == true }) {
       throw failure(
         "the key of --service-account-signing-key-file or --service-account-signing-endpoint still "
-          + "signs on \(names). \(remedy)")
+          + "signs on \(names). \(remedy). The stored keys are trusted too. If no member signs with "
+          + "them, 'keelsonctl del \(String(decoding: StoredTokenKeys.key, as: UTF8.self))' removes them, and revokes their tokens"
+      )
     }
     let trusting = names { $0?.hasTokenKeyFiles == true }
     if let trusting, keep == 0 {

@@ -143,6 +143,12 @@ class ExternalSigner(Case):
         self.signer.start(self.socket)
         until(lambda: client.status("/api") == 200, "the API")
 
+        refusal = run(PROGRAMS / "keelsonctl", f"--endpoints={member.endpoint}", "kube", "rotate-token-key").stderr
+        advice = re.findall(r"'keelsonctl (del \S+)'", refusal)[0]
+        must_run(PROGRAMS / "keelsonctl", f"--endpoints={member.endpoint}", *advice.split())
+        until(lambda: client.status("/api") == 401, "the stored key to go")
+        self.assertEqual([key["kid"] for key in member.get("/openid/v1/jwks")["keys"]], ["one"])
+
     def test_conflicting_flags_are_refused(self) -> None:
         flags = [*Member(self).flags, f"--service-account-signing-endpoint={self.socket}"]
         result = run(PROGRAMS / "keelson", *flags, f"--service-account-signing-key-file={self.folder / 'a'}")
