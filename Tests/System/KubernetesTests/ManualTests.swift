@@ -11,13 +11,23 @@ struct ManualTests {
     $0.key == "KEELSON_REWRITE"
   }
 
+  private static let hasMachines =
+    Network.isAvailable && (try? Programs.peer("minio/bin/minio")) != nil
+  private static let machinesReason: Comment = "needs network namespaces and MinIO"
+
   @Test(
     "each guide works as it is written, and prints what it shows",
-    .enabled(if: Network.isAvailable, "needs network namespaces"),
-    .enabled(if: (try? Programs.peer("minio/bin/minio")) != nil, "there is no MinIO"),
-    arguments: ["start", "manifests", "control_plane", "access", "operate", "develop", "errors"])
+    .enabled(if: hasMachines, machinesReason),
+    arguments: ["start", "manifests", "access", "operate", "develop", "errors"])
   func guides(_ name: String) async throws {
     try await runPythonTests("guides/" + name, environment: Self.rewrite)
+  }
+
+  @Test(
+    "the guides for control planes work with kubeadm and a real kube-apiserver", .release,
+    .enabled(if: hasMachines, machinesReason))
+  func controlPlanes() async throws {
+    try await runPythonTests("guides/control_plane", environment: Self.rewrite)
   }
 
   @Test("every guide has a test, and the generated pages match the code")
