@@ -89,10 +89,30 @@ public struct Archive: Sendable {
   public static func describe(_ catalogs: [TimelineCatalog]) -> String {
     catalogs.flatMap { catalog in
       let ranges = catalog.knownRanges.map(\.summary)
-      return (ranges.isEmpty ? ["no usable full backup"] : ranges).map {
+      let lines = (ranges.isEmpty ? ["no usable full backup"] : ranges).map {
         "\n  timeline \(catalog.timeline): \($0)"
       }
+      guard let warning = freshStart(of: catalog, among: catalogs) else { return lines }
+      return lines + ["\n    warning: \(warning)"]
     }.joined()
+  }
+
+  /// Warns of a later timeline that lacks an earlier one's data, as when a member has started on an empty disk.
+  /// Users would take it for the newest state. A restore raises the revision, so it is not mistaken for such a start.
+  package static func freshStart(of catalog: TimelineCatalog, among all: [TimelineCatalog])
+    -> String?
+  {
+    guard let start = catalog.knownRanges.first?.start else { return nil }
+    let earlier = all.last { other in
+      guard other.timeline != catalog.timeline, let end = other.knownRanges.last?.end else {
+        return false
+      }
+      return end.time <= start.time && end.revision >= start.revision
+    }
+    return earlier.map {
+      "this timeline starts at no higher a revision than \($0.timeline) ended with, so it may be that of"
+        + " an empty store that was started by mistake"
+    }
   }
 
   /// Returns the stored bytes of a segment with encoded entries.

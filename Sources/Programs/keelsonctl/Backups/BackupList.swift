@@ -33,12 +33,15 @@ struct BackupList: AsyncParsableCommand {
         Value.object(["timelines": .array(catalogs.map(Self.json))]).json + [0x0a])
     }
     if catalogs.isEmpty { Output.writeError("\(opened.target) has no backups\n") }
-    Output.write(catalogs.map(Self.text).joined(separator: "\n"))
+    Output.write(catalogs.map { Self.text($0, among: catalogs) }.joined(separator: "\n"))
   }
 
-  private static func text(_ catalog: TimelineCatalog) -> String {
+  private static func text(_ catalog: TimelineCatalog, among all: [TimelineCatalog]) -> String {
     var lines =
       ["Timeline \(catalog.timeline)"] + catalog.knownRanges.map { "Restorable: \($0.summary)" }
+    if let warning = Archive.freshStart(of: catalog, among: all) {
+      lines.append("Warning: \(warning)")
+    }
     lines += catalog.unseenPeriods.map { "Not seen by the mirror \($0.summary)" }
     if let drill = catalog.drills.last {
       lines.append(
