@@ -125,12 +125,13 @@ struct KubeRevoke: AsyncParsableCommand {
     known += (try? await store.client.users().names.map(ByteString.init)) ?? []
     if known.contains(ByteString(name)) { return }
 
-    let hint = EditDistance.nearest(ByteString(name), among: known).first.map {
-      "; did you mean \"\($0)\"?"
+    // Another CA may have issued the user's certificates, so an unknown name alone is no error.
+    let unknown = "no recorded certificate, binding or etcd user has the name \"\(name)\""
+    if let similar = EditDistance.nearest(ByteString(name), among: known).first {
+      let reason = "the revocation is stored, but \(unknown); did you mean \"\(similar)\"?"
+      throw Failure(.error, "\(TerminalText.printable(reason))")
     }
-    let warning =
-      "no recorded certificate, binding or etcd user has the name \"\(name)\"\(hint ?? "")"
-    Output.writeError("Warning: \(TerminalText.printable(warning))\n")
+    Output.writeError("Warning: \(TerminalText.printable(unknown))\n")
   }
 
   /// Builds the transaction that records the revocation.
