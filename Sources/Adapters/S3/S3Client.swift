@@ -250,7 +250,8 @@ final class S3Client: Sendable {
   {
     let place = "s3://\(bucket.name)/\(request.key.isEmpty ? bucket.prefix : request.key)"
     if let error = error as? TransportError {
-      let hint = error.code == .tls ? "; for a private CA, add the option ca-file" : ""
+      let advice = "; for a private CA, add the option ca-file, and without TLS, write http://"
+      let hint = error.code == .tls ? advice : ""
       let peer = source.isEmpty ? "the source of credentials" : endpoint?.authority ?? "S3"
       return BackupFailure(description: "\(place): \(peer) cannot be reached: \(error)\(hint)")
     }

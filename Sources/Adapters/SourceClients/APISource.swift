@@ -243,7 +243,9 @@ package final class APISource: ObjectSource {
     // A user who is denied everything, as after a refused impersonation, needs the first error.
     guard try await client.send("GET", "/apis").status == 200 else { return }
     throw SourceFailure(
-      "the server has no \(feature): it is a kube-apiserver, or an earlier release of Keelson")
+      "the server has no \(feature): it is a kube-apiserver, or an earlier release of Keelson."
+        + " If its store is Keelson, try the same command of 'keelsonctl kube' on a member's machine"
+    )
   }
 }
 

@@ -163,5 +163,12 @@ struct RestoredMemberOptions: ParsableArguments {
       hasInitialCluster: initialCluster != nil,
       launcher: MemberEnvironment(of: directory)?.launcher ?? .flags, level: level)
     Output.writeError(advice.text)
+
+    // The command has taken the target from the member's settings, so its user may expect their directory too.
+    if dataDir == nil, MemberSettings.ownTarget != nil, MemberEnvironment(of: directory) == nil {
+      Output.writeError(
+        "warning: this machine's member does not use \(directory). To restore that member, give its"
+          + " directory, such as --data-dir \(ClusterPlan.serviceData)\n")
+    }
   }
 }

@@ -82,7 +82,9 @@ struct KubeReencrypt: AsyncParsableCommand {
     }
     if record.members.isEmpty {
       throw Failure(
-        .error, "no member has --encryption-provider-config, so none could read the result")
+        .error,
+        "no member has --encryption-provider-config, so none could read the result; restart the members with that flag first"
+      )
     }
     for member in try await store.client.members().members {
       guard let theirs = record.members["\(member.member)"], theirs != writers else {

@@ -30,6 +30,11 @@ STEPS = [
     ("admin.kubeconfig: permission denied", f"{WITHOUT_ROOT} kubectl --kubeconfig /var/lib/keelson/kube/admin.kubeconfig get pods"),
     ("Cannot read the member's settings", f"{WITHOUT_ROOT} keelsonctl backup verify"),
     ("x509: certificate is valid for", "kubectl --tls-server-name store.example.com get pods"),
+    ("the certificate is for another name", "kubectl keelson status --tls-server-name store.example.com"),
+    ("the connection is closed", "keelsonctl --endpoints 127.0.0.1:6443 --dial-timeout 2s get key"),
+    ("", "mkdir /run/read-only\nmount -t tmpfs -o ro tmpfs /run/read-only"),
+    ("Read-only file system", f"keelson --data-dir second {OTHER_PORTS} --log-outputs /run/read-only/log"),
+    ("the file system is read-only", "keelsonctl backup create --backup-target file:///run/read-only"),
     ("", "keelsonctl cluster bootstrap other=127.0.0.1,12379,12380,16443 --dir other"),
     ("x509: certificate signed by unknown authority", "kubectl --certificate-authority other/client/ca.crt get pods"),
     ("it does not speak TLS there", "keelsonctl --endpoints https://127.0.0.1:2379 --dial-timeout 2s get key"),
@@ -43,6 +48,7 @@ STEPS = [
     ("cannot list resource", f"kubectl {AS_ANN} get secrets -n default"),
     ('cannot read resource "history"', f"kubectl keelson history --since 1h {AS_ANN}"),
     ('cannot recover resource "history"', f"kubectl keelson undo --since 1h --yes {AS_ANN}"),
+    ("", "fails keelsonctl kube revoke Ann"),
     ("You must be logged in to the server", f"keelsonctl kube revoke ann\nkubectl {AS_ANN} get pods"),
 
     ("", f"mkdir -p app/more\n{config_map('a', ', immutable: true')} > app/a.yaml\n{config_map('b')} > app/more/b.yaml\n"
@@ -56,6 +62,7 @@ STEPS = [
      "echo '{apiVersion: example.com/v1, kind: Foo, metadata: {name: a}}' | kubectl keelson validate -f -"),
 
     ("", "kubectl create quota storage -n shop --hard keelson.dev/storage=20Ki\nhead -c 30000 /dev/zero > large"),
+    ("quantities must match the regular expression", "kubectl create quota wrong -n shop --hard keelson.dev/storage=100MB"),
     ("of its storage budget", "kubectl create configmap large -n shop --from-file large"),
     ("request is too large", "head -c 1900000 /dev/zero | tr '\\0' x | keelsonctl put large"),
     ("history does not reach back that far", "kubectl keelson get configmaps --at 3h"),
@@ -72,9 +79,15 @@ STEPS = [
     ("has the wrong key", f"{RESTORE} --backup-key-file wrong.key"),
     ("is before the first backup", f"{RESTORE} --at 3h"),
     ("is after the last archived change", f"{RESTORE} --at 0s"),
+    ("", "prints 'does not use default.etcd' keelsonctl backup restore"),
     ("", "rm -r /var/lib/keelson/member\nkeelsonctl backup restore --data-dir /var/lib/keelson\nsystemctl start keelson\narchived"),
     ("there are several timelines", RESTORE),
+    ("", f"fails prints 'by mistake' {RESTORE}"),
     ("required revision has been compacted", "keelsonctl get key --rev 1"),
+
+    ("", "systemctl stop keelson\nrm -r /var/lib/keelson/member\nstart_member\n"
+         "eventually prints 'started by mistake' keelsonctl backup list"),
+    ("that was started by mistake", RESTORE),
 
     ("root user does not exist", "keelsonctl auth enable"),
     ("", "keelsonctl user add root:secret\nkeelsonctl auth enable"),
@@ -90,7 +103,8 @@ ELSEWHERE = {"etcdserver: unhealthy cluster"}
 class Errors(unittest.TestCase):
     def test_every_message_of_the_page_has_a_slip(self):
         page = (CHECKOUT / "docs/troubleshooting.md").read_text().partition("\n## Problems that")[0]
-        self.assertEqual(set(re.findall(r"(?m)^\| `([^`]+)` \|", page)), {message for message, _ in STEPS if message} | ELSEWHERE)
+        cells = "".join(re.findall(r"(?m)^\| (`.*?`) \|", page))
+        self.assertEqual(set(re.findall(r"`([^`]+)`", cells)), {message for message, _ in STEPS if message} | ELSEWHERE)
 
     def test_slips(self):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))

@@ -3,6 +3,7 @@
 import base64
 import json
 import os
+import re
 import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
