@@ -93,6 +93,23 @@ class Policies(AdmissionCase):
         self.assertEqual(member.status(MAPS, "DELETE"), 422)
         self.assertEqual(member.status(MAPS + "/a", "DELETE"), 200)
 
+    def test_a_mutating_policy_of_v1beta1_needs_a_flag_and_is_stored_as_before(self):
+        beta = ADMISSION + "beta1"
+        member = Cluster(self)
+        self.assertEqual(member.status(beta + "/mutatingadmissionpolicies"), 404)
+
+        member.restart("--runtime-config=admissionregistration.k8s.io/v1beta1=true")
+        mutation = {"patchType": "ApplyConfiguration", "applyConfiguration": {"expression": "Object{data: {'a': 'b'}}"}}
+        spec = {"matchConstraints": {"resourceRules": [rules()[0] | {"operations": ["CREATE"]}]}, "mutations": [mutation],
+                "reinvocationPolicy": "Never"}
+        member.create(beta + "/mutatingadmissionpolicies", named("add", spec=spec))
+        member.create(beta + "/mutatingadmissionpolicybindings", named("add", spec={"policyName": "add"}))
+
+        self.assertEqual(member.create(MAPS, named("a"))["data"], {"a": "b"})
+        self.assertEqual(member.get(ADMISSION + "/mutatingadmissionpolicies/add")["spec"]["failurePolicy"], "Fail")
+        stored = member.ctl("get", "/registry/mutatingadmissionpolicies/add", "--print-value-only")
+        self.assertEqual(json.loads(stored)["apiVersion"], "admissionregistration.k8s.io/v1beta1")
+
     def test_a_reserved_word_may_be_escaped(self):
         member = Cluster(self)
         self.add_policy(member, "escaped", "request.__namespace__ != 'default'", ["Deny"])
