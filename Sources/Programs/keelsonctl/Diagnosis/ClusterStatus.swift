@@ -93,6 +93,9 @@ struct ClusterStatus {
       found.append("the backups, because no leader reports on them")
     } else if backups?["listed"] == false {
       found.append("the full backups, because the leader has not listed the target yet")
+    } else if backups?["uploadsFail"] == true, backups?["restorable"] == nil {
+      // The member reports this as a problem with its next sample of the metrics.
+      found.append("the backups, because no upload has succeeded; the leader's log has the error")
     }
     return found
   }

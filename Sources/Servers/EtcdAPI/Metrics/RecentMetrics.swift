@@ -30,6 +30,8 @@ final class RecentMetrics: Sendable {
     "keelson_archive_enabled", "keelson_archive_active", "keelson_archive_restorable_age_seconds",
     "keelson_archive_last_backup_timestamp_seconds", "keelson_archive_backup_overdue_seconds",
     "keelson_archive_last_drill_timestamp_seconds", "keelson_archive_last_drill_failed",
+    "keelson_archive_restorable_revision", "keelson_archive_upload_failures_total",
+    "keelson_archive_backup_failures_total",
     "etcd_debugging_mvcc_compact_revision", "etcd_debugging_mvcc_db_compaction_last",
   ]
 
