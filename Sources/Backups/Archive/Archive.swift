@@ -102,13 +102,18 @@ public struct Archive: Sendable {
   package static func freshStart(of catalog: TimelineCatalog, among all: [TimelineCatalog])
     -> String?
   {
-    guard let start = catalog.knownRanges.first?.start else { return nil }
-    let earlier = all.last { other in
-      guard other.timeline != catalog.timeline, let end = other.knownRanges.last?.end else {
-        return false
+    func lostPredecessors(of later: TimelineCatalog) -> [TimelineCatalog] {
+      guard let start = later.knownRanges.first?.start else { return [] }
+      return all.filter { other in
+        guard other.timeline != later.timeline, let end = other.knownRanges.last?.end else {
+          return false
+        }
+        return end.time <= start.time && end.revision >= start.revision
       }
-      return end.time <= start.time && end.revision >= start.revision
     }
+
+    // After several empty starts, the data is in the last timeline that is not one of them.
+    let earlier = lostPredecessors(of: catalog).last { lostPredecessors(of: $0).isEmpty }
     return earlier.map {
       "this timeline starts at no higher a revision than \($0.timeline) ended with, so it may be that of"
         + " an empty store that was started by mistake"

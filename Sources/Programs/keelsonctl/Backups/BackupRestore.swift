@@ -60,6 +60,14 @@ struct BackupRestore: AsyncParsableCommand {
   private func restore(from source: RestorePointOptions) throws {
     var options = try member.restoreOptions()
     let (archive, plan) = try source.plan()
+    // The flags may have selected the timeline without naming it. Other timelines that cannot be read stop no restore.
+    if let all = try? archive.catalogs(),
+      let own = all.first(where: { $0.timeline == plan.base.timeline }),
+      let warning = Archive.freshStart(of: own, among: all)
+    {
+      Output.writeError("warning: \(warning)\n")
+    }
+
     let voters = try archive.voters(of: plan.base.timeline)
     let saved = RestoredMembership.Saved(
       voters: voters?.list, ids: try archive.keyHolders(in: plan.base.timeline).members,
