@@ -127,7 +127,14 @@ struct KubeRevoke: AsyncParsableCommand {
 
     // Another CA may have issued the user's certificates, so an unknown name alone is no error.
     let unknown = "no recorded certificate, binding or etcd user has the name \"\(name)\""
-    if let similar = EditDistance.nearest(ByteString(name), among: known).first {
+    // A known user may be meant by a misspelling, by the name of a kubeconfig, or by a group.
+    let meant = issued.items.filter {
+      name == "\($0.string("user")).kubeconfig"
+        || $0.list("groups").contains(.string(ByteString(name)))
+    }
+    let candidates =
+      meant.map { $0.string("user") } + EditDistance.nearest(ByteString(name), among: known)
+    if let similar = candidates.first {
       let reason = "the revocation is stored, but \(unknown); did you mean \"\(similar)\"?"
       throw Failure(.error, "\(TerminalText.printable(reason))")
     }
