@@ -150,7 +150,7 @@ struct SystemdTests {
     #expect(environment["ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL"] == "5s")
     #expect(environment["SWIFT_BACKTRACE"] == "enable=no")
     let help = try await run(try Programs.ours("keelson"), ["--help-all"]).output
-    for name in environment.keys where name != "SWIFT_BACKTRACE" {
+    for name in environment.keys where !["SWIFT_BACKTRACE", "LIBDISPATCH_LOG"].contains(name) {
       let word = try #require(name.wholeMatch(of: /(?:KEELSON|ETCD)_(.+)/)).1
       let flag = "--" + word.lowercased().replacingOccurrences(of: "_", with: "-")
       #expect(help.contains("\n  \(flag) "), "\(name)")

@@ -88,7 +88,8 @@ struct RestoreAdvice {
       return " with flags or settings that name all members. Otherwise each would serve alone."
     }
     switch launcher {
-    case .systemd: return ":\n  systemctl enable --now --no-block keelson"
+    case .systemd:
+      return " once its settings are complete:\n  systemctl enable --now --no-block keelson"
     case .script(let path): return ":\n  \(ShellCommand(words: [path]))"
     case .unknown: return " as usual, with its settings."
     case .flags where isCluster: return " with all its usual flags, and this --data-dir."

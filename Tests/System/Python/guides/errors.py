@@ -21,10 +21,12 @@ def config_map(name: str, fields: str = "") -> str:
 # The steps run in order on one machine. A step with a message must fail with it, and the others must succeed.
 STEPS = [
     ("cannot connect to 127.0.0.1:2379: connection refused", "keelsonctl get key --dial-timeout 200ms"),
+    ("Unable to locate package", "apt-get install --simulate keelson_0.4.0-1_amd64.deb"),
+    ("belongs to no flag", "KEELSON_LOG_LEVL=debug timeout 2 keelson --data-dir misspelt"),
     ("is a flag of kube-apiserver", "keelson --etcd-servers http://127.0.0.1:2379"),
     ("", "etcd --data-dir etcd 2> etcd.log &\neventually etcdctl put key value\nkill $!\nwait $! || true"),
     ("is the data directory of etcd", "keelson --data-dir etcd"),
-    ("", "start_member\nkubectl create namespace shop\nkubectl keelson user ann -n shop --clusterrole edit"),
+    ("", "start_member\nkubectl create namespace shop\nkubectl keelson user ann --group team -n shop --clusterrole edit"),
     ("address already in use", "keelson --data-dir second"),
     ("is in use by another process", f"keelson --data-dir /var/lib/keelson {OTHER_PORTS}"),
     ("admin.kubeconfig: permission denied", f"{WITHOUT_ROOT} kubectl --kubeconfig /var/lib/keelson/kube/admin.kubeconfig get pods"),
@@ -42,17 +44,22 @@ STEPS = [
     ("", "other/other/start 2> other.log &\neventually grep 'ready to serve' other.log"),
     ("the server wants a client certificate",
      "keelsonctl --endpoints https://127.0.0.1:12379 --cacert other/client/ca.crt --dial-timeout 2s get key"),
+    ("cannot read the TLS file", f"{WITHOUT_ROOT} keelsonctl --cacert other/client/ca.crt --cert other/client/root.crt "
+                                 "--key other/client/root.key --endpoints https://127.0.0.1:12379 get key"),
     ("flags cannot be placed before plugin name", f"kubectl {AS_ANN} keelson status"),
     ("does not work through the Kubernetes API", "kubectl keelson revoke ann"),
 
     ("cannot list resource", f"kubectl {AS_ANN} get secrets -n default"),
     ('cannot read resource "history"', f"kubectl keelson history --since 1h {AS_ANN}"),
     ('cannot recover resource "history"', f"kubectl keelson undo --since 1h --yes {AS_ANN}"),
-    ("", "fails keelsonctl kube revoke Ann"),
+    ("", "for name in Ann team ann.kubeconfig; do fails keelsonctl kube revoke $name; done"),
     ("You must be logged in to the server", f"keelsonctl kube revoke ann\nkubectl {AS_ANN} get pods"),
 
     ("", f"mkdir -p app/more\n{config_map('a', ', immutable: true')} > app/a.yaml\n{config_map('b')} > app/more/b.yaml\n"
          f"{APPLY} -R -f app --applyset app"),
+    ("there is no namespace", "kubectl keelson apply -n absent -f app/a.yaml --applyset app"),
+    ("has no apply set", "kubectl keelson rollback ap -n shop --yes"),
+    ("", "prints app kubectl keelson applyset list -A"),
     ("--prune needs --selector or --applyset", f"{APPLY} -f app --prune"),
     ("subfolders with manifests were not read", f"{APPLY} -f app --applyset app --prune"),
     ("the file is empty", f": > app/more/b.yaml\n{APPLY} -R -f app --applyset app --prune"),
@@ -70,6 +77,13 @@ STEPS = [
     ("--backup-target is needed", "keelsonctl backup list"),
     ("the server doesn't have a resource type \"backups\"", "kubectl get backups"),
 
+    ("", "start_s3"),
+    ("does not exist", "AWS_ACCESS_KEY_ID=keelson AWS_SECRET_ACCESS_KEY=keelson-secret "
+                       "keelsonctl backup list --backup-target 's3://absent/a?endpoint=http://127.0.0.1:9000'"),
+    # A target that has never worked is not healthy, and is a problem long before its minute of grace has passed.
+    ("", "setting KEELSON_BACKUP_TARGET=file:///run/read-only\nsystemctl restart keelson\n"
+         "eventually prints 'uploads fail' keelsonctl status\nfails keelsonctl status\nstarted=$SECONDS\n"
+         "eventually prints 'changes are not backed up' keelsonctl status\n[ $((SECONDS - started)) -lt 45 ]"),
     ("", "install -d -o keelson /mnt/backups\nopenssl rand -base64 32 > wrong.key\n(umask 77; openssl rand -base64 32 > /etc/keelson/key)\n"
          "setting KEELSON_BACKUP_TARGET=file:///mnt/backups KEELSON_BACKUP_KEY_FILE=/etc/keelson/key"),
     ("permission denied; give the process's user access", "systemctl restart keelson"),
@@ -88,6 +102,11 @@ STEPS = [
     ("", "systemctl stop keelson\nrm -r /var/lib/keelson/member\nstart_member\n"
          "eventually prints 'started by mistake' keelsonctl backup list"),
     ("that was started by mistake", RESTORE),
+    # After a second empty start, the warning still names the timeline with the data, also in a restore.
+    ("", "timelines() { keelsonctl backup list | sed -n 's/^Timeline //p'; }\nwith_data=$(timelines | sed -n 2p)\n"
+         "systemctl stop keelson\nrm -r /var/lib/keelson/member\nstart_member\n"
+         "has_four() { [ $(timelines | wc -l) = 4 ]; }\neventually has_four\n"
+         f'prints "revision than $with_data" {RESTORE} --timeline $(timelines | tail -n 1)'),
 
     ("root user does not exist", "keelsonctl auth enable"),
     ("", "keelsonctl user add root:secret\nkeelsonctl auth enable"),
