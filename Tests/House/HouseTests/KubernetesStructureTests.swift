@@ -138,7 +138,7 @@ struct KubernetesStructureTests {
     "custom resources":
       "BackupScheduleRules CustomObjectRules EmbeddedResources EmbeddedResources+Normalization",
     "types outside the schema":
-      "AuditRecord HPAConversion RetiredVersion ServiceAccountClaims StorageVersion WebhookCall WebhookVerdict",
+      "AdmissionAttributes AuditRecord HPAConversion RetiredVersion ServiceAccountClaims StorageVersion WebhookCall WebhookVerdict",
     "configuration files":
       "AdmissionConfiguration AuditPolicy AuditRule AuthenticationConfiguration AuthorizationConfiguration AuthorizationWebhookRules EventRateLimit Kubeconfig LimitedResource",
     "Keelson's own records": "IssuedCertificate ServerRecord StoredCA",

@@ -118,7 +118,7 @@ struct SchemaTests {
     "every field of a kind that is stored as protobuf has its number, and all lists are in order")
   func consistency() {
     #expect(Schema.release == "1.37.0")
-    #expect(Schema.types.count == 625)
+    #expect(Schema.types.count == 629)
     for type in Schema.types {
       let names = type.fields.map(\.name)
       #expect(

@@ -70,7 +70,7 @@ struct ObjectCodecTests {
       #expect(issues == [], "\(type.name) with seed \(seed)")
       #expect(read == value, "\(type.name) as protobuf with seed \(seed)")
     }
-    #expect(messages == 624)
+    #expect(messages == 628)
   }
 
   @Test("an object is encoded byte for byte as in kube-apiserver's envelope and messages")
