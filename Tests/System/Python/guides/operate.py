@@ -23,7 +23,9 @@ class SetUpBackups(guide.Guide):
     values = {"region=eu-west-1": "endpoint=http://127.0.0.1:9000", "ACCESS_KEY": "keelson", "SECRET_KEY": "keelson-secret"}
     before = {
         "backup list": DRILLED, "examples/jobs": "eventually kubectl get backupschedule/default",
-        "get backupschedules": "kubectl wait --for condition=Ready backupschedule/nightly compactionpolicy/default"}
+        "restore-drill.yaml": "kubectl create configmap after-the-backup\narchived",
+        "get backupschedules": "kubectl wait --for condition=Ready backupschedule/nightly"}
+    check = "kubectl apply -f compaction-policy.yaml\nkubectl wait --for condition=Ready compactionpolicy/default"
     varying = [COUNTS, r"\?(region|endpoint)=\S+"]
 
 
