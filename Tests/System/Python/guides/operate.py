@@ -73,10 +73,11 @@ class ConfigureAMember(guide.Guide):
 
 class Monitor(guide.Guide):
     page = "operate/monitor.md"
-    setup = DIRECTORY_TARGET + SAMPLES + DRILLED + "archived"
+    setup = DIRECTORY_TARGET + SAMPLES + DRILLED + "archived\neventually keelsonctl status"
     before = {"| tail": """
         setting KEELSON_LISTEN_CLIENT_URLS=http://0.0.0.0:2379
         systemctl restart keelson
+        eventually prints 'Full backups: *1' keelsonctl status
         eventually prints 'has 1 problem' keelsonctl status"""}
     codes = {"| tail": 0}
     varying = [RELEASE]
