@@ -69,7 +69,8 @@ enum Comparison {
     }
     for index in 0..<left.count {
       try frame.traverse(1)
-      let (own, other) = (try left.element(at: index), try right.element(at: index))
+      let own = try left.element(at: index)
+      let other = try right.element(at: index)
       if try differ(own, other, hasSchema: left.hasSchema, &frame) { return false }
     }
     return true
