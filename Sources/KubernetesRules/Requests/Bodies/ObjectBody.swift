@@ -53,7 +53,7 @@ public struct ObjectBody: Hashable, Sendable {
     var duplicates: [ByteString] = []
     let written = try Self.written(bytes, encoding, as: kind, &duplicates)
     let named = try Self.named(written, bytes, as: kind)
-    try Self.check(named, is: kind, kinds: kinds)
+    try Self.check(named, of: written, is: kind, kinds: kinds)
     guard let type = kinds.schema.type(kind) else {
       object = written.value
       return
@@ -195,9 +195,19 @@ public struct ObjectBody: Hashable, Sendable {
   }
 
   private static func check(
-    _ named: GroupVersionKind, is kind: GroupVersionKind, kinds: ResourceTable
+    _ named: GroupVersionKind, of written: OrderedValue, is kind: GroupVersionKind,
+    kinds: ResourceTable
   ) throws(APIError) {
-    if named.kind == kind.kind, named != kind, !shared.contains(kind.kind) {
+    if named == kind { return }
+    // kube-apiserver decodes a custom resource whatever its kind, and then validates that field.
+    let isCustom = kinds.schema.type(kind)?.isCustom == true
+    if isCustom, named.apiVersion == kind.apiVersion {
+      let cause = FieldError.invalid("kind", .string(named.kind), "must be \(kind.kind)")
+      let name = written.value[path: "metadata", "name"]?.string ?? ""
+      let group = ByteString(kind.apiVersion.split(separator: "/").first ?? "")
+      throw .invalid(group: group, kind: named.kind, name: name, [cause])
+    }
+    if isCustom || named.kind == kind.kind && !shared.contains(kind.kind) {
       throw .badRequest(
         "the API version in the data (\(named.apiVersion)) does not match the expected API version "
           + "(\(kind.apiVersion))")

@@ -67,6 +67,25 @@ struct CustomResourceSchemaTests {
     }
   }
 
+  @Test("another kind is an invalid field, and another version a bad request")
+  func otherKind() throws {
+    var disks = try Disks("spec: {type: string}")
+    func post(_ body: Value) throws -> APIError {
+      let request = ObjectServer.Request(
+        method: "POST", path: "/apis/a.example/v1/disks", body: body.json,
+        contentType: "application/json")
+      return try #require(disks.server.handle(request).refusal)
+    }
+    let other = try Disks.disk("spec: a").with("kind", "Disc")
+
+    let invalid = try post(other)
+    #expect(invalid.code == 422)
+    #expect(
+      invalid.message
+        == #"Disc.a.example "d" is invalid: kind: Invalid value: "Disc": must be Disk"#)
+    #expect(try post(other.with("apiVersion", "a.example/v2")).code == 400)
+  }
+
   @Test(
     "accept and reject values by every keyword",
     arguments: [
