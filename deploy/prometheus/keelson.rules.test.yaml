@@ -124,6 +124,7 @@ tests:
       - {series: 'keelson_problem{job="keelson", instance="backup_key_mismatch", problem="backup_key_mismatch"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="keys_not_applied", problem="keys_not_applied"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="authentication_not_applied", problem="authentication_not_applied"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="authorization_not_applied", problem="authorization_not_applied"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="kms_down", problem="kms_down"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="manifests_differ", problem="manifests_differ"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="two_histories", problem="two_histories"}', values: '1x30'}
@@ -165,6 +166,7 @@ tests:
           - {labels: '{alertname="KeelsonBackupKeyMismatch", instance="backup_key_mismatch"}', value: 1}
           - {labels: '{alertname="KeelsonEncryptionKeysNotApplied", instance="keys_not_applied"}', value: 1}
           - {labels: '{alertname="KeelsonAuthenticationNotApplied", instance="authentication_not_applied"}', value: 1}
+          - {labels: '{alertname="KeelsonAuthorizationNotApplied", instance="authorization_not_applied"}', value: 1}
           - {labels: '{alertname="KeelsonKMSPluginDown", instance="kms_down"}', value: 1}
           - {labels: '{alertname="KeelsonManifestsOutOfSync", instance="manifests_differ"}', value: 1}
           - {labels: '{alertname="KeelsonTwoHistories", instance="two_histories"}', value: 1}

@@ -152,6 +152,11 @@ public struct KubernetesAPI: HTTPHandler {
     endRevokedWatches()
   }
 
+  /// Replaces the chain of authorizers for new requests. The built-in ones must be those of the start.
+  package func replaceAuthorizers(_ entries: [AuthorizerEntry]) {
+    context.access.replaceChain(with: entries)
+  }
+
   /// Ends all watches, so that shutdown only waits for short requests. Thread-safe.
   public func endWatches() { context.streams.endAll() }
 }

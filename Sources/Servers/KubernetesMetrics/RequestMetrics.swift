@@ -71,6 +71,7 @@ public final class RequestMetrics: Sendable {
   package let streams = OpenStreams()
   package let authentication = AuthenticationMetrics()
   package let authorization = AuthorizationMetrics()
+  package let authorizationReloads = ReloadMetrics()
   package let impersonation = ImpersonationMetrics()
   package let decodeErrors = DecodeErrorMetrics()
   package let webhooks = WebhookMetrics()
@@ -150,6 +151,7 @@ public final class RequestMetrics: Sendable {
   public func register(in registry: MetricRegistry) {
     authentication.register(in: registry)
     authorization.register(in: registry)
+    authorizationReloads.register(in: registry)
     impersonation.register(in: registry)
     decodeErrors.register(in: registry)
     webhooks.register(in: registry)

@@ -140,7 +140,7 @@ struct KubernetesStructureTests {
     "types outside the schema":
       "AdmissionAttributes AuditRecord HPAConversion RetiredVersion ServiceAccountClaims StorageVersion WebhookCall WebhookVerdict",
     "configuration files":
-      "AdmissionConfiguration AuditPolicy AuditRule AuthenticationConfiguration AuthorizationConfiguration AuthorizationWebhookRules EventRateLimit Kubeconfig LimitedResource",
+      "ABACPolicy AdmissionConfiguration AuditPolicy AuditRule AuthenticationConfiguration AuthorizationConfiguration AuthorizationWebhookRules EventRateLimit Kubeconfig LimitedResource",
     "Keelson's own records": "IssuedCertificate ServerRecord StoredCA",
   ]
 

@@ -23,10 +23,28 @@ struct KubernetesAccessFlagTests {
     #expect(try Self.read("--authorization-mode=registry").authorization == .rbacWithRegistryKeys)
     #expect(try Self.read("--authorization-mode=RBAC,AlwaysAllow").authorization == .everyone)
     let error = #expect(throws: FlagError.self) {
-      try Self.read("--authorization-mode", "RBAC,ABAC")
+      try Self.read("--authorization-mode", "RBAC,Scope")
     }
     #expect(
       error?.description.hasSuffix("RBAC, registry, AlwaysDeny, AlwaysAllow is expected") ?? false)
+  }
+
+  @Test(
+    "ABAC needs its file, and combines only with authorizers that leave it something to decide",
+    arguments: [
+      (["--authorization-mode=ABAC"], "need each other"),
+      (["--authorization-policy-file=/dev/null"], "need each other"),
+      (
+        ["--authorization-mode=ABAC,AlwaysAllow", "--authorization-policy-file=/dev/null"],
+        "only with"
+      ),
+      (["--authorization-mode=ABAC,ABAC", "--authorization-policy-file=/dev/null"], "each once"),
+    ])
+  func abac(arguments: [String], message: String) throws {
+    let error = try #require(throws: FlagError.self) {
+      try AuthorizerFlags(FlagValues(arguments, environment: [:]))
+    }
+    #expect(error.description.contains(message))
   }
 
   @Test("a token file must exist and be valid")

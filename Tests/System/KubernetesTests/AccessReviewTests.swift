@@ -32,7 +32,7 @@ struct AccessReviewTests {
     "on a member of its own",
     arguments: [
       "reports", "escalation", "paths", "history", "sign_in", "hardening", "formats", "admission",
-      "custom_resources", "console_data",
+      "custom_resources", "console_data", "authorizers",
     ])
   func script(_ name: String) async throws { try await runPythonTests("review/" + name) }
 
@@ -66,6 +66,16 @@ struct AccessReviewTests {
   func sameSignIn() async throws {
     try await runPythonTests("review/sign_in", environment: ["COMPARE": "1"])
     try await runPythonTests("review/hardening", environment: ["COMPARE": "1"])
+  }
+
+  @Test(
+    "a kube-apiserver's authorizers decide the same", .release,
+    .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)),
+    arguments: TestSettings.seeds(1, long: 3))
+  func sameAuthorizers(seed: UInt64) async throws {
+    try await runPythonTests(
+      "review/authorizers", environment: ["COMPARE": "1", "SEED": "\(seed)"],
+      replay: TestSettings.replay(seed: seed, filter: "AccessReviewTests/sameAuthorizers"))
   }
 
   private static let needsChromium = ConditionTrait.enabled(

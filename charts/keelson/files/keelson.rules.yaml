@@ -359,6 +359,14 @@ groups:
         annotations:
           summary: Keelson at {{ $labels.instance }} cannot apply its authentication configuration.
           description: The member's log says why. Correct the file, because the member would not start with it.
+      - alert: KeelsonAuthorizationNotApplied
+        expr: keelson_problem{job=~".*keelson.*", problem="authorization_not_applied"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Keelson at {{ $labels.instance }} cannot apply its authorization configuration.
+          description: The member's log says why. The previous configuration stays in use until you correct the file.
       - alert: KeelsonManifestsOutOfSync
         expr: keelson_problem{job=~".*keelson.*", problem=~"manifests_not_applied|manifests_differ"} == 1
         for: 10m

@@ -1,6 +1,14 @@
 package import KeelsonAPIMachinery
 package import KeelsonPrimitives
 
+/// The types of authorizers in a chain, with kube-apiserver's names.
+package enum AuthorizerType: ByteString, Sendable {
+  case node = "Node"
+  case rbac = "RBAC"
+  case abac = "ABAC"
+  case webhook = "Webhook"
+}
+
 /// The file of `--authorization-config`.
 ///
 /// Source: https://kubernetes.io/docs/reference/config-api/apiserver-config.v1.
@@ -11,7 +19,18 @@ package struct AuthorizationConfiguration {
   package enum Entry<Webhook: Sendable>: Sendable {
     case node
     case rbac
+    /// Only flags can configure it, as in kube-apiserver.
+    case abac(ABACAuthorizer)
     case webhook(Webhook)
+
+    package var type: AuthorizerType {
+      switch self {
+      case .node: .node
+      case .rbac: .rbac
+      case .abac: .abac
+      case .webhook: .webhook
+      }
+    }
 
     package func mapWebhook<Other, Problem>(_ transform: (Webhook) throws(Problem) -> Other)
       throws(Problem) -> Entry<Other>
@@ -19,6 +38,7 @@ package struct AuthorizationConfiguration {
       switch self {
       case .node: .node
       case .rbac: .rbac
+      case .abac(let policies): .abac(policies)
       case .webhook(let webhook): .webhook(try transform(webhook))
       }
     }

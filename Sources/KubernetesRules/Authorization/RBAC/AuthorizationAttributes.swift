@@ -20,8 +20,7 @@ public struct AuthorizationAttributes: Hashable, Sendable {
   public var namespace = ""
   /// The terms of the field selector. A kubelet may list the objects that select its node.
   package private(set) var selectedFields: [FieldTerm] = []
-  /// The label selector. It stays unparsed, because only webhooks use it.
-  package private(set) var labelSelector = ""
+  package private(set) var selectedLabels = LabelSelection.query("")
   /// The URL of a non-resource request; nil for a resource request.
   public private(set) var path: ByteString?
   private(set) var commonVerb: VerbSet
@@ -87,7 +86,7 @@ public struct AuthorizationAttributes: Hashable, Sendable {
   private mutating func select(by query: QueryParameters) {
     selectedFields = query.selectedFields
     let parameter = "labelSelector"
-    labelSelector = query[parameter] ?? ""
+    selectedLabels = .query(query[parameter] ?? "")
   }
 
   /// Derives the attributes from the method and path alone. Requests for unknown paths are authorized with these, so
@@ -118,39 +117,9 @@ public struct AuthorizationAttributes: Hashable, Sendable {
       apiGroup: requested.text(\.group), version: requested.text(\.version, or: "*"),
       name: requested.text(\.name),
       namespace: requested.text(\.namespace))
-    selectedFields = Self.fields(selectedBy: requested.fieldSelector ?? FieldSelectorAttributes())
-    labelSelector = requested.labelSelector.map(Self.text) ?? ""
-  }
-
-  /// Returns a review's validated label selector in the syntax of a query. A requirement with an
-  /// unknown operator is left out, which can only widen the request.
-  private static func text(of selector: LabelSelectorAttributes) -> ByteString {
-    if selector.requirements.isEmpty { return selector.text(\.rawSelector) }
-    let terms = selector.requirements.compactMap { requirement -> ByteString? in
-      let key = requirement.text(\.key)
-      let values = requirement.values.strings.joined(separator: ",")
-      switch requirement.text(\.operator) {
-      case "In": return "\(key) in (\(values))"
-      case "NotIn": return "\(key) notin (\(values))"
-      case "Exists": return key
-      case "DoesNotExist": return "!\(key)"
-      default: return nil
-      }
-    }
-    return terms.joined(separator: ",")
-  }
-
-  /// Parses a review's field selector. An invalid selector yields no terms.
-  private static func fields(selectedBy selector: FieldSelectorAttributes) -> [FieldTerm] {
-    let requirements = selector.requirements
-    if requirements.isEmpty { return (try? FieldTerm.terms(selector.text(\.rawSelector))) ?? [] }
-    let terms = requirements.compactMap { requirement -> FieldTerm? in
-      let values = requirement.values.strings
-      let isEqual = ["In": true, "NotIn": false][requirement.text(\.operator)]
-      guard let isEqual, values.count == 1 else { return nil }
-      return FieldTerm(field: requirement.text(\.key), value: values[0], isEqual: isEqual)
-    }
-    return terms.count == requirements.count ? terms : []
+    let selectors = ReviewedSelectors(requested)
+    selectedFields = selectors.fields
+    selectedLabels = selectors.labels
   }
 
   /// Returns kube-apiserver's 403 error for this request, with the authorizer's `reason` if it is not empty.

@@ -22,15 +22,26 @@ public protocol Authorizer: Sendable {
     for user: UserInfo, in namespace: ByteString
   ) -> (rules: [PolicyRule], resolutionError: ByteString)
 
+  /// Like `rules(for:in:)`, which escalation checks use, but with the rules of all authorizers in force.
+  func effectiveRules(
+    for user: UserInfo, in namespace: ByteString
+  ) -> (rules: [PolicyRule], resolutionError: ByteString)
+
   /// Returns the rules of a role, or nil if it does not exist. `namespace` is empty for a ClusterRole.
   func rules(ofRole name: ByteString, in namespace: ByteString) -> [PolicyRule]?
 
-  /// Returns why `rules(for:in:)` is incomplete for the user, or nil if it is complete.
+  /// Returns why `effectiveRules(for:in:)` is incomplete for the user, or nil if it is complete.
   func incompletenessReason(for user: UserInfo) -> ByteString?
 }
 
 extension Authorizer {
   public func incompletenessReason(for user: UserInfo) -> ByteString? { nil }
+
+  public func effectiveRules(
+    for user: UserInfo, in namespace: ByteString
+  ) -> (rules: [PolicyRule], resolutionError: ByteString) {
+    rules(for: user, in: namespace)
+  }
 
   public func status(of request: AuthorizationAttributes, by user: UserInfo) -> Value {
     let reason = reason(for: request, of: user)

@@ -130,8 +130,14 @@ public struct Review: Sendable {
 
   private func access(_ review: Value) -> Value {
     let user = subject(of: review)
-    let request = AuthorizationAttributes(review: SubjectAccessReview(review).spec)
-    return authorizer.status(of: request, by: user)
+    let spec = SubjectAccessReview(review).spec
+    var status = SubjectAccessReviewStatus(
+      raw: authorizer.status(of: AuthorizationAttributes(review: spec), by: user))
+
+    let omissions = spec.resourceAttributes.map { ReviewedSelectors($0).omissions } ?? []
+    let errors = ([status.evaluationError] + omissions).filter { !$0.isEmpty }
+    status.evaluationError = errors.joined(separator: "; ")
+    return status.raw
   }
 
   /// Returns the user whose access is being reviewed.
@@ -182,7 +188,7 @@ public struct Review: Sendable {
 
   private func rules(_ review: Value) -> Value {
     let namespace = SelfSubjectRulesReview(review).spec.text(\.namespace)
-    let (rules, resolutionError) = authorizer.rules(for: options.requester, in: namespace)
+    let (rules, resolutionError) = authorizer.effectiveRules(for: options.requester, in: namespace)
     let incompletenessReason = authorizer.incompletenessReason(for: options.requester)
     var resources = rules.filter { !$0.resources.isEmpty }
     var paths = rules.filter { !$0.nonResourceURLs.isEmpty }

@@ -106,4 +106,12 @@ extension ConfigurationField {
       throw Failure(description: "\(error.position): \(error.message)")
     }
   }
+
+  /// Parses one JSON object, without anything after it.
+  package init(jsonObject text: Bytes) throws(Failure) {
+    guard let parsed = try? Value(json: text), parsed.object != nil else {
+      throw Failure(description: "one whole JSON object is expected")
+    }
+    value = parsed
+  }
 }

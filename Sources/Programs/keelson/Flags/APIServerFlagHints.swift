@@ -25,7 +25,6 @@ enum APIServerFlagHints {
     ("use --log-level", ["v", "vmodule"]),
     ("use --enable-admission-plugins and --disable-admission-plugins", ["admission-control"]),
     ("use --kube-controllers", ["enable-garbage-collector"]),
-    ("use RBAC", ["authorization-policy-file"]),
     (
       "audit events are only written to --audit-log-path, as JSON lines",
       [

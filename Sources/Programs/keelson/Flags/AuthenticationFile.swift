@@ -13,14 +13,12 @@ struct AuthenticationFile: Sendable {
 
   let issuers: [OpenIDConfiguration]
   let anonymous: AuthenticationConfiguration.Anonymous?
-  private let path: String
-  private let text: Bytes
+  private let file: FollowedFile
   private let accountIssuers: [String]
 
   init?(_ values: FlagValues, besides accountIssuers: [String]) throws(FlagError) {
-    let path = values.text(Self.flag)
-    if path.isEmpty { return nil }
-    try self.init(path, ConfigurationFile.bytes(of: path, flag: Self.flag), besides: accountIssuers)
+    guard let file = try FollowedFile(flag: Self.flag, values) else { return nil }
+    try self.init(file.text, of: file, besides: accountIssuers)
 
     let excluded =
       FlagDefinition.all.map(\.name).filter { $0.hasPrefix("oidc-") }
@@ -30,8 +28,11 @@ struct AuthenticationFile: Sendable {
     }
   }
 
-  private init(_ path: String, _ text: Bytes, besides accountIssuers: [String]) throws(FlagError) {
-    (self.path, self.text, self.accountIssuers) = (path, text, accountIssuers)
+  private init(_ text: Bytes, of file: FollowedFile, besides accountIssuers: [String])
+    throws(FlagError)
+  {
+    self.file = file
+    self.accountIssuers = accountIssuers
     do {
       let configuration = try AuthenticationConfiguration(
         text, besides: accountIssuers.map(ByteString.init))
@@ -44,28 +45,20 @@ struct AuthenticationFile: Sendable {
         result.environment = Subprocess.environment
         return result
       }
-    } catch { throw FlagError(description: "--\(Self.flag) \(path): \(error)") }
+    } catch { throw file.failure("\(error)") }
   }
 
   /// Applies changes of the file until the server stops. An invalid file changes nothing.
   func follow(for server: KubernetesServer, _ health: MemberHealth, _ logger: Logger) async {
-    var applied = text
-    while (try? await Task.sleep(for: .seconds(1))) != nil, let api = server.api {
-      var failure: String?
-      do throws(FlagError) {
-        let text = try ConfigurationFile.bytes(of: path, flag: Self.flag)
-        if text != applied {
-          let new = try AuthenticationFile(path, text, besides: accountIssuers)
-          guard new.anonymous == anonymous else {
-            throw FlagError(description: "a change of anonymous needs a restart")
-          }
-          api.replaceIssuers(new.issuers)
-          applied = text
-          logger.info(
-            "reloaded the authentication configuration",
-            metadata: ["issuers": "\(new.issuers.count)"])
-        }
-      } catch { failure = error.description }
+    await file.follow(while: { server.api != nil }) { text throws(FlagError) in
+      let new = try AuthenticationFile(text, of: file, besides: accountIssuers)
+      guard new.anonymous == anonymous else {
+        throw FlagError(description: "a change of anonymous needs a restart")
+      }
+      server.api?.replaceIssuers(new.issuers)
+      logger.info(
+        "reloaded the authentication configuration", metadata: ["issuers": "\(new.issuers.count)"])
+    } report: { failure in
       let title =
         "the authentication configuration cannot be reloaded, and the previous one stays in use"
       health.report(

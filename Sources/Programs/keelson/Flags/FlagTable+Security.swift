@@ -23,7 +23,8 @@ extension FlagDefinition {
       "Authorization of Kubernetes objects. RBAC or Node,RBAC: RBAC and the Node authorizer."
         + " registry: RBAC also applies to the objects' keys in the etcd API. AlwaysDeny:"
         + " administrators only. AlwaysAllow: every authenticated user may do everything."
-        + " Webhook, in any order with Node and RBAC: also ask a webhook."),
+        + " Webhook and ABAC, in any order with Node and RBAC: also ask a webhook or a policy file."
+    ),
     works(
       "encryption-provider-config", .text, "", .security,
       "EncryptionConfiguration file of a kube-apiserver. It encrypts objects at rest, and the cluster's own keys."

@@ -15,8 +15,11 @@ extension FlagDefinition {
       "How long its responses are cached."),
     works(
       "authorization-config", .text, "", .apiServer,
-      "AuthorizationConfiguration file with a chain of authorizers, instead of the other --authorization flags."
+      "AuthorizationConfiguration file with a chain of authorizers, instead of the other --authorization flags. Changes of its webhooks apply without a restart."
     ),
+    works(
+      "authorization-policy-file", .text, "", .apiServer,
+      "Policies for ABAC in --authorization-mode, one JSON object on each line."),
     works(
       "authorization-webhook-config-file", .text, "", .apiServer,
       "Kubeconfig of the Webhook in --authorization-mode."),

@@ -7,7 +7,7 @@ internal import KeelsonPrimitives
 
 /// The authentication and authorization flags of the Kubernetes API.
 struct KubernetesAccessFlags: Sendable {
-  var authorization = AuthorizationMode.rbac
+  var authorizers = AuthorizerFlags()
   /// The users of `--token-auth-file`.
   var tokens = StaticTokens()
   /// How service account tokens are issued and validated.
@@ -26,24 +26,13 @@ struct KubernetesAccessFlags: Sendable {
   var clientCAFile: String?
   var crlFile: String?
 
+  var authorization: AuthorizationMode { authorizers.mode }
+
   init() {}
 
   init(_ values: FlagValues) throws(FlagError) {
-    let name = values.text("authorization-mode")
-    // The Node authorizer is always on, so `Node,RBAC` is the same as `RBAC`.
-    var modes = Set(values.list("authorization-mode"))
-    // `WebhookFlags` checks such a list, and its authorizers need the RBAC index.
-    if modes.contains("Webhook") { modes = ["RBAC"] }
-    if modes.contains("AlwaysAllow") { modes.subtract(["Node", "RBAC"]) }
-    if modes.contains("RBAC") { modes.remove("Node") }
-    guard modes.count == 1,
-      let mode = modes.first.flatMap({ AuthorizationMode(rawValue: ByteString($0)) })
-    else {
-      let known = AuthorizationMode.allCases.map(\.rawValue).joined(separator: ", ")
-      throw FlagError(
-        description: "--authorization-mode is \"\(name)\"; one of \(known) is expected")
-    }
-    authorization = mode
+    authorizers = try AuthorizerFlags(values)
+    let mode = authorizers.mode
     if values.isGiven("anonymous-auth") {
       // As in kube-apiserver, AlwaysAllow never extends to anonymous users.
       anonymous = values.flag("anonymous-auth") && mode != .everyone ? .authorized : .rejected

@@ -13,7 +13,6 @@ extension KubernetesOptions {
   init(_ values: FlagValues) throws(FlagError) {
     self.init()
     proxy = try ProxyOptions(values)
-    authorizers = try WebhookFlags.authorizers(values)
     let configured = try Self.configuredAdmission(values)
     webhookCredentials = try WebhookFlags.credentials(in: configured)
     admission = configured.settings

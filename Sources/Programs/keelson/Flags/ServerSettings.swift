@@ -306,6 +306,7 @@ struct ServerSettings: Sendable {
     kubernetesClusterName = [values.text("kube-cluster-name")].first { !$0.isEmpty }
     kubernetesAccess = try KubernetesAccessFlags(values)
     kubernetes = try KubernetesOptions(values)
+    kubernetes.authorizers = kubernetesAccess.authorizers.chain
     manifests = try ManifestFolder(values)
     let advertised = values.text("advertise-address")
     if !advertised.isEmpty {

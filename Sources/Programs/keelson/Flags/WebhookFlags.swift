@@ -1,4 +1,3 @@
-internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesAPI
@@ -18,56 +17,15 @@ struct WebhookFlags {
     try options("authentication-token-webhook", lifetimes: ("cache-ttl", "cache-ttl"), values)
   }
 
-  /// Returns the chain of authorizers, or nothing if the built-in ones decide as usual.
-  static func authorizers(_ values: FlagValues) throws(FlagError) -> [AuthorizerEntry] {
-    if !values.text("authorization-config").isEmpty { return try configuredAuthorizers(values) }
-    let modes = values.list("authorization-mode")
-    let options = try options(
+  static func authorization(_ values: FlagValues) throws(FlagError) -> ReviewWebhookOptions? {
+    try options(
       "authorization-webhook", lifetimes: ("cache-authorized-ttl", "cache-unauthorized-ttl"), values
     )
-    guard modes.contains("Webhook") == (options != nil) else {
-      throw FlagError(
-        description:
-          "Webhook in --authorization-mode and --authorization-webhook-config-file need each other")
-    }
-    guard let options else { return [] }
-    let known: [String: AuthorizerEntry] = [
-      "Node": .node, "RBAC": .rbac, "Webhook": .webhook((options, AuthorizationWebhookRules())),
-    ]
-    guard Set(modes).intersection(known.keys).count == modes.count else {
-      throw FlagError(
-        description: "--authorization-mode can combine Webhook only with Node and RBAC, each once")
-    }
-    return modes.compactMap { known[$0] }
   }
 
-  private static func configuredAuthorizers(_ values: FlagValues) throws(FlagError)
-    -> [AuthorizerEntry]
-  {
-    let flag = "authorization-config"
-    let excluded = FlagDefinition.all.map(\.name).filter {
-      $0.hasPrefix("authorization-") && $0 != flag
-    }
-    if let other = excluded.first(where: values.isGiven) {
-      throw FlagError(description: "--\(other) cannot be combined with --\(flag)")
-    }
-    let entries = try ConfigurationFile.parse(
-      values.text(flag), flag: flag, AuthorizationConfiguration.init
-    ).entries
-    let hasRBAC = entries.contains { if case .rbac = $0 { true } else { false } }
-    let hasWebhook = entries.contains { if case .webhook = $0 { true } else { false } }
-    if hasRBAC, !hasWebhook { return [] }
-
-    return try entries.map { entry throws(FlagError) in
-      try entry.mapWebhook { webhook throws(FlagError) in
-        var options = try WebhookFlags(flag: flag, path: String(webhook.kubeconfig)).read()
-        (options.version, options.timeout) = (webhook.version, webhook.timeout)
-        (options.allowedLifetime, options.otherLifetime) = (
-          webhook.allowedLifetime, webhook.otherLifetime
-        )
-        return (options: options, rules: webhook.rules)
-      }
-    }
+  /// Reads how to reach a webhook from a kubeconfig that the file of `flag` names.
+  static func connection(in path: String, flag: String) throws(FlagError) -> ReviewWebhookOptions {
+    try WebhookFlags(flag: flag, path: path).read()
   }
 
   private static func options(

@@ -238,6 +238,10 @@ final class KubernetesServer: Sendable {
     if let file = access.authenticationFile {
       Task { await file.follow(for: self, health, logger) }
     }
+    if let file = access.authorizers.file {
+      let reloads = metrics.authorizationReloads
+      Task { await file.follow(for: self, named: settings.member.name, health, reloads, logger) }
+    }
     ManifestSync.start(settings.manifests, of: new, log: log) { [health] in
       health.report($0.problems, from: .manifests)
     }

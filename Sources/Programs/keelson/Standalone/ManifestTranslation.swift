@@ -20,7 +20,7 @@ struct ManifestTranslation {
     "feature-gates", "runtime-config",
   ]
   /// The items that work only together with another item or flag.
-  private static let dependentItems = ["EventRateLimit", "Node", "Webhook"]
+  private static let dependentItems = ["ABAC", "EventRateLimit", "Node", "Webhook"]
   /// The flags that are checked together, by the prefixes of their names. A member stops at its first
   /// error, so one check of all flags would hide the problems of the other groups.
   private static let groups = [

@@ -8,7 +8,7 @@ internal import Synchronization
 package final class MemberHealth: Sendable {
   /// The parts of the server that report problems.
   package enum Source: Sendable {
-    case lifecycle, metrics, reads, resources, etcdPort, certificates, authentication
+    case lifecycle, metrics, reads, resources, etcdPort, certificates, authentication, authorization
     case kubernetes, encryption, renewal, controllers, manifests, crashes, backups, settings, mirror
   }
 

@@ -20,6 +20,7 @@ package struct Problem: Hashable, Sendable {
     case certificateNotRenewed = "certificate_not_renewed"
     case keysNotApplied = "keys_not_applied"
     case authenticationNotApplied = "authentication_not_applied"
+    case authorizationNotApplied = "authorization_not_applied"
     case backupKeyMismatch = "backup_key_mismatch"
     case mirrorBehind = "mirror_behind"
     case archiveLags = "archive_lags"

@@ -45,8 +45,11 @@ extension KubernetesCall {
   var bypassesAuthorization: Bool { identity.isBypassed }
 
   /// Whether the health checks and the version are served without authorization. Probes send no credentials, and RBAC
-  /// grants these paths to all users by default. Without RBAC, the other authorizers decide about a user.
-  var mayGetPublicPaths: Bool { identity.sender.isAnonymous || context.access.usesRBAC }
+  /// grants these paths to all users by default. An impersonation, a webhook and other authorizers need a decision.
+  var mayGetPublicPaths: Bool {
+    guard identity.impersonation == nil else { return false }
+    return identity.sender.isAnonymous || context.access.usesRBAC && webhookAuthorizer == nil
+  }
 
   var authorizer: any Authorizer { webhookAuthorizer ?? context.access.authorizer }
 

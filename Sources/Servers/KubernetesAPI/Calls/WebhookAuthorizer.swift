@@ -3,7 +3,6 @@ internal import KeelsonAPIMachinery
 internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonKubernetesAuthentication
-internal import KeelsonKubernetesCaches
 internal import KeelsonKubernetesMetrics
 internal import KeelsonKubernetesRuntime
 internal import KeelsonPrimitives
@@ -236,11 +235,17 @@ final class WebhookAuthorizer: Authorizer {
   func rules(for user: UserInfo, in namespace: ByteString) -> (
     rules: [PolicyRule], resolutionError: ByteString
   ) {
-    chain.roles.rules(for: user, in: namespace)
+    chain.builtIn.rules(for: user, in: namespace)
+  }
+
+  func effectiveRules(for user: UserInfo, in namespace: ByteString) -> (
+    rules: [PolicyRule], resolutionError: ByteString
+  ) {
+    chain.builtIn.effectiveRules(for: user, in: namespace)
   }
 
   func rules(ofRole name: ByteString, in namespace: ByteString) -> [PolicyRule]? {
-    chain.roles.rules(ofRole: name, in: namespace)
+    chain.builtIn.rules(ofRole: name, in: namespace)
   }
 
   func incompletenessReason(for user: UserInfo) -> ByteString? {
@@ -267,14 +272,13 @@ final class WebhookAuthorizer: Authorizer {
     for (name, text) in fields where !text.isEmpty { resource[name] = .string(text) }
     resource["fieldSelector"] = Self.selector(
       request.selectedFields.map { ($0.field, $0.isEqual ? "In" : "NotIn", [$0.value]) })
-    resource["labelSelector"] = labelSelector(request.labelSelector)
+    resource["labelSelector"] = labelSelector(request.selectedLabels)
     return spec.with("resourceAttributes", .object(resource))
   }
 
-  private static func labelSelector(_ text: ByteString) -> Value? {
-    let requirements = (try? LabelSelector(text))?.requirements ?? []
-    return Self.selector(
-      requirements.compactMap { requirement in
+  private static func labelSelector(_ selection: LabelSelection) -> Value? {
+    Self.selector(
+      selection.requirements.compactMap { requirement in
         switch requirement {
         case .exists(let key): (key, "Exists", [])
         case .isAbsent(let key): (key, "DoesNotExist", [])

@@ -7,6 +7,7 @@ internal import KeelsonKubernetesMetrics
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMember
 public import KeelsonPrimitives
+internal import Synchronization
 
 /// The authorization modes. `RBAC`, `AlwaysDeny` and `AlwaysAllow` are kube-apiserver's names.
 public enum AuthorizationMode: ByteString, CaseIterable, Sendable {
@@ -27,12 +28,14 @@ final class AccessContext: Sendable {
   let roles: StoredRBACIndex?
   /// The node graph. Nil if RBAC is disabled.
   let nodes: StoredNodeIndex?
-  /// RBAC and the Node authorizer. Requests use their own `authorizer`, which adds the webhook.
+  /// The built-in authorizers. Requests use their own `authorizer`, which adds the webhooks.
   let authorizer: any Authorizer
-  let webhookChain: WebhookChain?
   /// Whether RBAC is among the authorizers.
   let usesRBAC: Bool
   let policyAuthorizer: PolicyAuthorizer
+  private let isChainConfigured: Bool
+  private let chain: Mutex<WebhookChain?>
+  private let makeChain: @Sendable ([AuthorizerEntry]) -> WebhookChain?
 
   init(
     _ member: Member, _ store: DecryptingStore, clients: AuthenticationOptions,
@@ -47,19 +50,36 @@ final class AccessContext: Sendable {
       authorization == .administrators || authorization == .everyone
       ? nil : keyAuthorizer?.roles ?? StoredRBACIndex(store, member.watches)
     self.roles = roles
-    let isInChain = options.authorizers.contains { if case .rbac = $0 { true } else { false } }
-    usesRBAC = roles != nil && (options.authorizers.isEmpty || isInChain)
     nodes = roles.map { _ in StoredNodeIndex(store, member.watches) }
+
+    var builtIn: BuiltInAuthorizers?
     if let roles, let nodes {
-      authorizer = NodeAuthorizer(roles, nodes)
+      let configured = BuiltInAuthorizers(options.authorizers, roles, nodes)
+      builtIn = configured
+      authorizer = configured.union
     } else {
       authorizer = authorization == .everyone ? AlwaysAllowAuthorizer() : RBACIndex()
     }
-    webhookChain = WebhookChain(options.authorizers, roles, nodes, metrics.authorization, log: log)
+    usesRBAC = builtIn?[.rbac] != nil
+    makeChain = { [builtIn] entries in
+      builtIn.flatMap { WebhookChain(entries, $0, metrics.authorization, log: log) }
+    }
+    isChainConfigured = !options.authorizers.isEmpty
+    chain = Mutex(makeChain(options.authorizers))
+
     policyAuthorizer = { [authorizer] request, user throws(APIError) in
       // A policy can ask about another user than the requester, for whom the roles may not be loaded.
       if let roles, !roles.isUpToDate() { try roles.refresh() }
       return (authorizer.allows(request, to: user), authorizer.reason(for: request, of: user))
     }
+  }
+
+  /// The chain for a new request, which keeps it until it ends. Nil if there is no webhook.
+  var webhookChain: WebhookChain? { isChainConfigured ? chain.withLock { $0 } : nil }
+
+  /// Replaces the webhooks and the order. The entries must have the same built-in authorizers.
+  func replaceChain(with entries: [AuthorizerEntry]) {
+    let new = makeChain(entries)
+    chain.withLock { $0 = new }
   }
 }

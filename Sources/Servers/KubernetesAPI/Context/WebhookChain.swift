@@ -1,11 +1,10 @@
 package import KeelsonAuthorization
 package import KeelsonKubernetesAuthentication
-internal import KeelsonKubernetesCaches
 internal import KeelsonKubernetesMetrics
 internal import KeelsonMember
 internal import KeelsonPrimitives
 
-/// An entry of `--authorization-config`, or of an `--authorization-mode` that has a webhook.
+/// An entry of `--authorization-config`, or of an `--authorization-mode` that has a webhook or ABAC.
 package typealias AuthorizerEntry = AuthorizationConfiguration.Entry<
   (options: ReviewWebhookOptions, rules: AuthorizationWebhookRules)
 >
@@ -19,32 +18,28 @@ final class WebhookChain: Sendable {
 
   let links: [Link]
   let metrics: AuthorizationMetrics
-  /// Escalation checks use the stored roles, even if RBAC authorizes nothing.
-  let roles: StoredRBACIndex
+  /// All built-in links as one authorizer, which knows the rules of users and roles.
+  let builtIn: any Authorizer
 
+  /// Returns nil if no entry is a webhook.
   init?(
-    _ entries: [AuthorizerEntry], _ roles: StoredRBACIndex?, _ nodes: StoredNodeIndex?,
+    _ entries: [AuthorizerEntry], _ authorizers: BuiltInAuthorizers,
     _ metrics: AuthorizationMetrics, log: @escaping @Sendable (MemberNotice) -> Void
   ) {
-    guard !entries.isEmpty, let roles, let nodes else { return nil }
-    let hasNode = entries.contains { if case .node = $0 { true } else { false } }
-    links = entries.map { entry in
-      switch entry {
-      case .node: .builtIn(NodeAuthorizer(RBACIndex(), nodes), type: "Node")
-      // As without a webhook, RBAC implies the Node authorizer.
-      case .rbac: .builtIn(hasNode ? roles : NodeAuthorizer(roles, nodes), type: "RBAC")
-      case .webhook(let webhook):
-        .webhook(
-          ReviewWebhook(
-            webhook.options, kind: "SubjectAccessReview", group: "authorization.k8s.io", log: log
-          ) { result, time in
-            metrics.noteCall(
-              of: webhook.rules.name, result, time, failsOpen: !webhook.rules.deniesOnFailure)
-          },
-          webhook.rules)
+    guard entries.contains(where: { $0.type == .webhook }) else { return nil }
+    links = entries.compactMap { entry in
+      guard case .webhook(let webhook) = entry else {
+        return authorizers[entry.type].map { .builtIn($0, type: entry.type.rawValue) }
       }
+      let client = ReviewWebhook(
+        webhook.options, kind: "SubjectAccessReview", group: "authorization.k8s.io", log: log
+      ) { result, time in
+        metrics.noteCall(
+          of: webhook.rules.name, result, time, failsOpen: !webhook.rules.deniesOnFailure)
+      }
+      return .webhook(client, webhook.rules)
     }
-    self.roles = roles
+    builtIn = authorizers.union
     self.metrics = metrics
   }
 }
