@@ -25,6 +25,7 @@ public struct FileTarget: BackupTarget {
     let parts = name.split(separator: "/").map(String.init)
     let directory = ([root] + parts.dropLast()).joined(separator: "/")
     try checkRoot()
+    if parts.count > 1 { try createForService(root + "/" + parts[0]) }
     let isNew = Self.status(of: directory) == nil
     try files.createDirectory(directory)
     if isNew, let owner = memberOwning(directory + "/.."), parts.count > 2 {
@@ -38,6 +39,20 @@ public struct FileTarget: BackupTarget {
   }
 
   public func replace(_ name: String, _ bytes: Bytes) throws { try put(name, bytes) }
+
+  /// The account of the systemd unit, if this machine has it.
+  private static let serviceUser = unsafe getpwnam("keelson")?.pointee.pw_uid
+
+  /// Creates a timeline's directory for the service, if root writes to its target before it does.
+  /// Any other owner of the target may be no member, and must not get the store's secrets.
+  private func createForService(_ directory: String) throws {
+    guard let owner = memberOwning(root), owner.st_uid == Self.serviceUser,
+      Self.status(of: directory) == nil
+    else { return }
+
+    try files.createDirectory(directory)
+    _ = unsafe lchown(directory, owner.st_uid, owner.st_gid)
+  }
 
   /// Returns the owner of a member's directory, who must be able to use what root adds to it.
   private func memberOwning(_ directory: String) -> stat? {
