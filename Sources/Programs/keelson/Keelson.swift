@@ -153,7 +153,8 @@ struct Keelson {
           logger.info("stopped during startup", metadata: ["reason": "\(error)"])
           terminate(code: 0)
         }
-        logger.critical("the server can't start", metadata: ["error": "\(error)"])
+        let message = SandboxAdvice.added(to: "\(error)")
+        logger.critical("the server can't start", metadata: ["error": "\(message)"])
         terminate(code: 1)
       }
     }
@@ -206,7 +207,7 @@ extension ServerSettings {
 /// Prints a line to standard error and exits. The code is 2 for a wrong flag, and 1 for other errors.
 func fail(_ message: String, code: Int32) -> Never {
   StandardError.stopBlocking()
-  var line = message + "\n"
+  var line = SandboxAdvice.added(to: message) + "\n"
   line.withUTF8 { unsafe _ = write(2, $0.baseAddress, $0.count) }
   terminate(code: code)
 }

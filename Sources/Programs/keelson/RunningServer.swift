@@ -44,7 +44,9 @@ struct RunningServer: Sendable {
     var configuration = settings.member
     configuration.log = { notice in
       var metadata: Logger.Metadata = [:]
-      for detail in notice.details { metadata[detail.name] = "\(detail.value)" }
+      for detail in notice.details {
+        metadata[detail.name] = .string(SandboxAdvice.added(to: "\(detail.value)"))
+      }
       logger.log(level: level(notice.level), "\(notice.message)", metadata: metadata)
     }
     let health = MemberHealth(log: configuration.log)

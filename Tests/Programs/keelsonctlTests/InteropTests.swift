@@ -22,14 +22,17 @@ struct InteropTests {
     URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath()
     .deletingLastPathComponent().path + "/keelsonctl"
 
+  /// Runs keelsonctl, and drops its hints, which etcdctl does not have.
   static func keelsonctl(
     _ arguments: [String], _ etcd: RealEtcd, input: [UInt8] = [],
     environment: [String: String] = [:], seconds: Double = 30
   ) -> Tool.Outcome {
-    Tool.run(
+    var outcome = Tool.run(
       [program] + arguments,
       environment: environment.merging(["KEELSONCTL_ENDPOINTS": etcd.endpoint]) { own, _ in own },
       input: input, seconds: seconds)
+    outcome.errors.replace(/\nHint: .*/, with: "")
+    return outcome
   }
 
   static func etcdctl(

@@ -226,8 +226,8 @@ struct KubeCommandTests {
       let some = try await Self.kube(server, "delete", "cm", "-n", "shop", "two", "none")
       #expect(some.output == "configmap \"two\" deleted from shop namespace\n")
       #expect(
-        some.errors
-          == "Using the etcd API at \(server.endpoint)\nError: configmaps \"none\" not found\n")
+        some.errors.hasPrefix(
+          "Using the etcd API at \(server.endpoint)\nError: configmaps \"none\" not found\n"))
       #expect(some.code == 1)
       let files = try await Self.kube(
         server, "delete", "-f", "-", "--ignore-not-found", input: Self.manifests)

@@ -79,7 +79,11 @@ extension ObjectImport {
         let after = done.plan.response(at: done.revision)
         let schema = write.request.schema
         let changed = lost.filter { $0.value(in: before, schema) != $0.value(in: after, schema) }
-        result.warnings += write.otherWriters.warnings(aboutOverwritten: changed)
+        let removesDrift = options.removesDrift
+        let replaced = changed.filter { !removesDrift || $0.value(in: after, schema) != nil }
+        let removed = changed.filter { removesDrift && $0.value(in: after, schema) == nil }
+        result.warnings += write.otherWriters.warnings(aboutOverwritten: replaced)
+        result.warnings += write.otherWriters.warnings(aboutOverwritten: removed, verb: "removes")
       }
     }
 

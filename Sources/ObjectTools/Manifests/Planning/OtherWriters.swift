@@ -54,9 +54,12 @@ struct OtherWriters: Sendable {
     }
   }
 
-  func warnings(aboutOverwritten fields: [OwnedField]) -> [ByteString] {
+  /// - Parameter verb: what the manifest does to the fields.
+  func warnings(aboutOverwritten fields: [OwnedField], verb: ByteString = "overwrites")
+    -> [ByteString]
+  {
     Self.byWriter(fields).map { writer, titles in
-      let text = "\(object.title): the manifest overwrites \(titles), which \(writer.title) set"
+      let text = "\(object.title): the manifest \(verb) \(titles), which \(writer.title) set"
       guard writer.isAutoscaler else { return text }
       // Taking the field out of the manifest would reset it once more.
       return text + "; to leave that to the autoscaler, set the annotation "

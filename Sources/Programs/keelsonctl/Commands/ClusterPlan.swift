@@ -131,9 +131,11 @@ struct ClusterPlan {
   /// Writes all files, and returns instructions for the operator.
   func write() throws -> String {
     guard unsafe mkdir(folder, 0o700) == 0 else {
-      throw Failure(
-        .inputOutput, "cannot make the folder \(folder): \(unsafe String(cString: strerror(errno)))"
-      )
+      let advice =
+        errno == EEXIST
+        ? "; give a new folder in --dir, or extend that cluster with 'keelsonctl cluster add'" : ""
+      let reason = unsafe String(cString: strerror(errno))
+      throw Failure(.inputOutput, "cannot make the folder \(folder): \(reason)\(advice)")
     }
     let clients = try authority("clients")
     let peers = try authority("peers")

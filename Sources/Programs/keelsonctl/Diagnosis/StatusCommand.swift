@@ -60,7 +60,8 @@ struct StatusCommand: AsyncParsableCommand {
       guard error.kind == .connection else { throw error }
       throw Failure(
         .error,
-        "\(error)\nA member opens the Kubernetes API only once it has had a leader."
+        "\(error)\nCheck the server's name, and its port, which is usually 6443."
+          + "\nA member opens the Kubernetes API only once it has had a leader."
           + " Run 'keelsonctl status' on a member's machine.")
     }
 

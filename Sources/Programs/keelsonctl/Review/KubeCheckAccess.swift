@@ -68,7 +68,8 @@ struct KubeCheckAccess: AsyncParsableCommand {
     if let accepted {
       do {
         guard let text = Descriptor.contents(of: accepted) else {
-          throw Failure(.error, "it cannot be read")
+          throw Failure(
+            .error, "it cannot be read; check the path in --accepted, and its permissions")
         }
         var document: SourceNode?
         LoadedFile(name: "", bytes: text).forEachObject { document = document ?? $0 }

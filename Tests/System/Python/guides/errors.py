@@ -22,11 +22,29 @@ def config_map(name: str, fields: str = "") -> str:
 STEPS = [
     ("cannot connect to 127.0.0.1:2379: connection refused", "keelsonctl get key --dial-timeout 200ms"),
     ("Unable to locate package", "apt-get install --simulate keelson_0.4.0-1_amd64.deb"),
+    ("no such file or directory", "kubectl keelson validate -f absent.yaml"),
+    ("No such file or directory", "keelson open absent.db"),
+    ("permission denied", f"install -m 600 /dev/null private.yaml\n{WITHOUT_ROOT} keelsonctl kube validate -f private.yaml"),
+    ("mapping values are not allowed", "printf 'a: b\\n  c: d\\n' | kubectl keelson validate -f -"),
+    ("did not find expected", "echo 'a: [b' | kubectl keelson validate -f -"),
+    ("found unexpected end of stream", "echo 'a: \"b' | kubectl keelson validate -f -"),
+    ("a map cannot be a name in a map", "echo 'name: {{ .Values.name }}' | kubectl keelson validate -f -"),
+    ("did you specify the right host or port?", "kubectl get pods"),
+    ("it is not a snapshot of etcd or Keelson", "echo 'a: b' > other.yaml\nkeelson open other.yaml"),
+    ("cannot use the TLS files", "keelsonctl --endpoints https://127.0.0.1:2379 --cert other.yaml --key other.yaml get key"),
+    ("there is no current-context", "kubectl keelson status --kubeconfig other.yaml"),
+    ("has no backups", "keelsonctl backup verify --backup-target file:///mnt"),
+    ("cannot be resolved", "keelsonctl get key --endpoints m9:2379 --dial-timeout 1s"),
+    ("cannot be reached", "AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b "
+                          "keelsonctl backup list --backup-target 's3://backups/a?endpoint=http://127.0.0.1:9000'"),
     ("belongs to no flag", "KEELSON_LOG_LEVL=debug timeout 2 keelson --data-dir misspelt"),
     ("is a flag of kube-apiserver", "keelson --etcd-servers http://127.0.0.1:2379"),
     ("", "etcd --data-dir etcd 2> etcd.log &\neventually etcdctl put key value\nkill $!\nwait $! || true"),
     ("is the data directory of etcd", "keelson --data-dir etcd"),
     ("", "start_member\nkubectl create namespace shop\nkubectl keelson user ann --group team -n shop --clusterrole edit"),
+    ("damaged:", "keelsonctl snapshot save whole.db\nhead -c 9000 whole.db > part.db\nkeelsonctl snapshot restore part.db"),
+    ("", "prints 'write ./confgmaps' kubectl keelson export confgmaps\nkubectl keelson export prod"),
+    ("", "prints '^Hint: .*member list' keelsonctl member remove 1234"),
     ("address already in use", "keelson --data-dir second"),
     ("is in use by another process", f"keelson --data-dir /var/lib/keelson {OTHER_PORTS}"),
     ("admin.kubeconfig: permission denied", f"{WITHOUT_ROOT} kubectl --kubeconfig /var/lib/keelson/kube/admin.kubeconfig get pods"),
@@ -36,6 +54,8 @@ STEPS = [
     ("the connection is closed", "keelsonctl --endpoints 127.0.0.1:6443 --dial-timeout 2s get key"),
     ("", "mkdir /run/read-only\nmount -t tmpfs -o ro tmpfs /run/read-only"),
     ("Read-only file system", f"keelson --data-dir second {OTHER_PORTS} --log-outputs /run/read-only/log"),
+    ("", "prints ReadWritePaths keelson --data-dir second --log-outputs /run/read-only/log\n"
+         f"prints ReadWritePaths keelson --data-dir /run/read-only/data {OTHER_PORTS}"),
     ("the file system is read-only", "keelsonctl backup create --backup-target file:///run/read-only"),
     ("", "keelsonctl cluster bootstrap other=127.0.0.1,12379,12380,16443 --dir other"),
     ("x509: certificate signed by unknown authority", "kubectl --certificate-authority other/client/ca.crt get pods"),
@@ -50,6 +70,7 @@ STEPS = [
     ("does not work through the Kubernetes API", "kubectl keelson revoke ann"),
 
     ("cannot list resource", f"kubectl {AS_ANN} get secrets -n default"),
+    ("is forbidden: User", f"kubectl keelson user eve {AS_ANN}"),
     ('cannot read resource "history"', f"kubectl keelson history --since 1h {AS_ANN}"),
     ('cannot recover resource "history"', f"kubectl keelson undo --since 1h --yes {AS_ANN}"),
     ("", "for name in Ann team ann.kubeconfig; do fails keelsonctl kube revoke $name; done"),
@@ -57,6 +78,10 @@ STEPS = [
 
     ("", f"mkdir -p app/more\n{config_map('a', ', immutable: true')} > app/a.yaml\n{config_map('b')} > app/more/b.yaml\n"
          f"{APPLY} -R -f app --applyset app"),
+    ("", f"{config_map('c', ', data: {k: v}')} > c.yaml\n{APPLY} -f c.yaml --applyset c\n"
+         """kubectl patch configmap c -n shop -p '{"data": {"added": "x"}}'\n"""
+         f"prints 'removes data.added' {APPLY} -f c.yaml --applyset c --remove-drift"),
+    ("it occurs more than once in the input", f"{APPLY} -f app -f app/a.yaml --applyset app"),
     ("there is no namespace", "kubectl keelson apply -n absent -f app/a.yaml --applyset app"),
     ("has no apply set", "kubectl keelson rollback ap -n shop --yes"),
     ("", "prints app kubectl keelson applyset list -A"),
@@ -84,6 +109,16 @@ STEPS = [
     ("", "setting KEELSON_BACKUP_TARGET=file:///run/read-only\nsystemctl restart keelson\n"
          "eventually prints 'uploads fail' keelsonctl status\nfails keelsonctl status\nstarted=$SECONDS\n"
          "eventually prints 'changes are not backed up' keelsonctl status\n[ $((SECONDS - started)) -lt 45 ]"),
+    ("", "grep ReadWritePaths /run/keelson.log"),
+    # The service can continue what root has started in its target.
+    ("", "install -d -o keelson /mnt/first /mnt/second\nkeelsonctl backup create --backup-target file:///mnt/first\n"
+         "[ -z \"$(find /mnt/first -user root)\" ]"),
+    # A new target has lost nothing, but one that was emptied has.
+    ("", "setting KEELSON_BACKUP_TARGET=file:///mnt/first\nsystemctl restart keelson\nkeelsonctl put key first\narchived\n"
+         "setting KEELSON_BACKUP_TARGET=file:///mnt/second\nsystemctl restart keelson\narchived\n"
+         "fails grep disappeared /run/keelson.log"),
+    ("", "systemctl restart keelson\nkeelsonctl put key second\narchived\nsystemctl stop keelson\nrm -r /mnt/second/*\n"
+         "systemctl start keelson\neventually grep disappeared /run/keelson.log"),
     ("", "install -d -o keelson /mnt/backups\nopenssl rand -base64 32 > wrong.key\n(umask 77; openssl rand -base64 32 > /etc/keelson/key)\n"
          "setting KEELSON_BACKUP_TARGET=file:///mnt/backups KEELSON_BACKUP_KEY_FILE=/etc/keelson/key"),
     ("permission denied; give the process's user access", "systemctl restart keelson"),
@@ -111,6 +146,7 @@ STEPS = [
     ("root user does not exist", "keelsonctl auth enable"),
     ("", "keelsonctl user add root:secret\nkeelsonctl auth enable"),
     ("user name is empty", "keelsonctl get key"),
+    ("etcdserver: permission denied", "keelsonctl --user root:secret user add bob:secret\nkeelsonctl --user bob:secret get key"),
     ("", "systemctl stop keelson\nrm -r /var/lib/keelson/*\necho KEELSON_QUOTA_BACKEND_BYTES=20000 > /etc/keelson/keelson.env\n"
          "systemctl start keelson"),
     ("database space exceeded", "keelsonctl put large < large"),

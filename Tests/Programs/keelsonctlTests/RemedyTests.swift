@@ -1,0 +1,34 @@
+import Testing
+
+@testable import keelsonctl
+
+@Suite("The hint after an error")
+struct RemedyTests {
+  private static func hint(_ message: String, _ line: String) -> String? {
+    Remedy.hint(for: message, about: line.split(separator: " ").map(String.init))
+  }
+
+  @Test(
+    "says what to do",
+    arguments: [
+      ("unknown flag: --prun", "kube apply", "Did you mean --prune?"),
+      ("unknown flag: --target", "backup list", "Did you mean --backup-target?"),
+      ("unknown flag: --nosuch", "put a b", "Hint: 'keelsonctl put --help' lists the flags."),
+      ("get command needs one argument as key", "get", "'keelsonctl get --help'"),
+      ("configmaps \"price\" not found", "kube get", "'keelsonctl kube get configmaps -A'"),
+      ("failed to revoke lease (etcdserver: requested lease not found)", "lease", "lease list"),
+      ("etcdserver: can only promote a learner member", "member promote", "votes already"),
+      (
+        "etcdserver: can only promote a learner member which is in sync with leader",
+        "member promote", "Start the learner"
+      ),
+    ])
+  func advice(message: String, line: String, words: String) {
+    #expect(Self.hint(message, line)?.contains(words) == true)
+  }
+
+  @Test("is left out if the message has its own advice")
+  func noAdvice() {
+    #expect(Self.hint("--prune needs --selector or --applyset", "kube apply") == nil)
+  }
+}
