@@ -168,12 +168,6 @@ struct Export: AsyncParsableCommand {
       )
     }
 
-    if let name = folderArgument, let kind = Self.kind(misspeltAs: name, in: source.table) {
-      throw .badArguments(
-        "export command needs a folder before the kinds, as in 'export DIR \(kind)'; for a folder"
-          + " named \(name), write ./\(name)")
-    }
-
     var types = source.table.types.filter { $0.isNamespaced || scope.allNamespaces }
     if kindArguments.isEmpty {
       for group in source.unavailableGroups where !isExcluded(["*.\(group.name)"]) {
@@ -203,17 +197,6 @@ struct Export: AsyncParsableCommand {
         String(type.plural) + (isWithheld ? " (see --include-secrets)" : ""))
       return false
     }
-  }
-
-  /// Returns the kind from which a word differs by a typo. Short words, such as `prod`, are close to
-  /// a kind by chance.
-  private static func kind(misspeltAs word: String, in table: ResourceTable) -> String? {
-    guard word.count > 5, !word.contains("/"), unsafe access(word, F_OK) != 0 else { return nil }
-
-    let type = table.types.first { type in
-      [type.plural, type.singular].contains { EditDistance.between(String($0), word) <= 1 }
-    }
-    return type.map { String($0.plural) }
   }
 
   /// Returns whether a pattern matches consecutive components of a path.

@@ -43,7 +43,6 @@ STEPS = [
     ("is the data directory of etcd", "keelson --data-dir etcd"),
     ("", "start_member\nkubectl create namespace shop\nkubectl keelson user ann --group team -n shop --clusterrole edit"),
     ("damaged:", "keelsonctl snapshot save whole.db\nhead -c 9000 whole.db > part.db\nkeelsonctl snapshot restore part.db"),
-    ("", "prints 'write ./confgmaps' kubectl keelson export confgmaps\nkubectl keelson export prod"),
     ("", "prints '^Hint: .*member list' keelsonctl member remove 1234"),
     ("address already in use", "keelson --data-dir second"),
     ("is in use by another process", f"keelson --data-dir /var/lib/keelson {OTHER_PORTS}"),
