@@ -45,6 +45,20 @@ struct APIServerFlagTests {
     #expect(!config.serves(group: "batch", version: "v1", resource: "cronjobs"))
   }
 
+  @Test(
+    "a version that Kubernetes has removed can be enabled, and the log says that it is not served")
+  func removedVersions() throws {
+    let flag = "--runtime-config=authentication.k8s.io/v1beta1=true,batch/v1beta1/cronjobs,v1/pods"
+    #expect(try Self.options(flag).runtimeConfig.settings.count == 1)
+
+    let notices = try FlagValues([flag], environment: [:]).notices
+    #expect(
+      notices.map(\.flag) == [
+        "--runtime-config=authentication.k8s.io/v1beta1=true",
+        "--runtime-config=batch/v1beta1/cronjobs",
+      ])
+  }
+
   @Test("variables of etcd deployments are not taken for these flags")
   func variables() throws {
     #expect(try !FlagValues([], environment: ["ETCD_CERT_DIR": "/certs"]).isGiven("cert-dir"))
@@ -128,7 +142,8 @@ struct APIServerFlagTests {
       ("--feature-gates=PodLevelResources=false", "PodLevelResources=false"),
       ("--feature-gates=AllBeta=false", "AllBeta"), ("--feature-gates=Typo=true", "no such gate"),
       ("--feature-gates=ProcMountType", "GATE=true"),
-      ("--runtime-config=batch/v1beta1", "batch/v1beta1"),
+      ("--runtime-config=batch/v1beta2", "batch/v1beta2"),
+      ("--runtime-config=resource.k8s.io/v1beta1", "resource.k8s.io/v1beta1"),
       ("--runtime-config=app/v1=false", "app/v1"), ("--runtime-config=v1=maybe", "v1=maybe"),
       ("--runtime-config==", "="),
       ("--service-cluster-ip-range=10.0.0.0/24,10.1.0.0/24", "IPv6"),

@@ -220,7 +220,7 @@ struct FlagValues: Sendable {
 
   /// The flags that were set but have no effect, with the reason to log.
   var notices: [(flag: String, reason: String)] {
-    fileNotices
+    fileNotices + RemovedAPIVersions.notices(for: list("runtime-config"))
       + FlagDefinition.all.compactMap { flag in
         guard case .ignored(let reason) = flag.effect, let value = given[flag.name],
           !Self.isDefault(value, of: flag)

@@ -115,6 +115,7 @@ extension KubernetesOptions {
     config.servesOthers = settings["api/ga"] ?? settings["api/all"] ?? true
     let wildcards = ["api/all", "api/ga", "api/beta", "api/alpha", "api/legacy"]
     for (key, isServed) in settings.sorted(by: { $0.key < $1.key }) where !wildcards.contains(key) {
+      if RemovedAPIVersions.contains(key) { continue }
       var parts = key.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
       if parts[0] == "v1" { parts.insert("", at: 0) } else if parts[0] == "api" { parts[0] = "" }
       guard (2...3).contains(parts.count) else {

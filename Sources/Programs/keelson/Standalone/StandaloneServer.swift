@@ -32,9 +32,9 @@ enum StandaloneServer {
       logger.warning(
         "this is Keelson for tests: it does not use --etcd-servers, and its data is deleted when it stops",
         metadata: ["data-dir": "\(directory)"])
-      for (flag, reason) in line.notices {
+      for (flag, reason) in line.notices.map({ ("--\($0.flag)", $0.reason) }) + values.notices {
         logger.info(
-          "this flag has no effect", metadata: ["flag": "--\(flag)", "reason": "\(reason)"])
+          "this flag has no effect", metadata: ["flag": "\(flag)", "reason": "\(reason)"])
       }
       Keelson.serve(settings, logger, until: signals)
     } catch { fail("kube-apiserver (Keelson): \(error)", code: 2) }
