@@ -9,8 +9,9 @@ enum RemovedAPIVersions {
     "authorization.k8s.io/v1beta1", "batch/v1beta1", "discovery.k8s.io/v1beta1",
     "events.k8s.io/v1beta1", "extensions/v1beta1", "flowcontrol.apiserver.k8s.io/v1beta1",
     "flowcontrol.apiserver.k8s.io/v1beta2", "flowcontrol.apiserver.k8s.io/v1beta3",
-    "networking.k8s.io/v1beta1", "node.k8s.io/v1beta1", "policy/v1beta1",
-    "rbac.authorization.k8s.io/v1beta1", "scheduling.k8s.io/v1beta1", "storage.k8s.io/v1alpha1",
+    "networking.k8s.io/v1beta1", "node.k8s.io/v1alpha1", "node.k8s.io/v1beta1", "policy/v1beta1",
+    "rbac.authorization.k8s.io/v1alpha1", "rbac.authorization.k8s.io/v1beta1",
+    "scheduling.k8s.io/v1beta1", "storage.k8s.io/v1alpha1",
     "storage.k8s.io/v1beta1",
   ]
 

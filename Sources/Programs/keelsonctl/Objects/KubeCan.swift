@@ -3,6 +3,7 @@ internal import KeelsonAPIMachinery
 internal import KeelsonAccessReview
 internal import KeelsonAuthorization
 internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 
 struct KubeCan: AsyncParsableCommand {
@@ -71,6 +72,9 @@ struct KubeCan: AsyncParsableCommand {
     if group.isEmpty, subject.account == nil {
       let groups = TerminalText.printable(requester.groups.joined(separator: ", "))
       Output.writeError("Not seen: membership in other groups than \(groups); --group names them\n")
+    }
+    if !source.traits.isOffline {
+      Output.writeError("Not seen: other authorizers than RBAC, which the members' flags can add\n")
     }
     throw Failure(.error, "")
   }
