@@ -99,14 +99,14 @@ struct SampleArchive {
   @discardableResult
   func backup(
     at revision: Int64, seconds: Int64? = nil, schedule: String = "default",
-    records: [SnapshotRecord]? = nil
+    records: [SnapshotRecord]? = nil, in timeline: TimelineID = Self.timeline
   ) throws
     -> BackupManifest
   {
     var state = SnapshotState()
     state.consistentIndex = LogIndex(UInt64(revision))
     return try archive.writeFullBackup(
-      of: Self.timeline, at: Revision(revision), time: Self.time(seconds ?? revision),
+      of: timeline, at: Revision(revision), time: Self.time(seconds ?? revision),
       origin: .init(schedule: schedule), state: state
     ) { append in try (records ?? (1...revision).map { Self.record($0) }).forEach(append) }
   }
