@@ -134,7 +134,8 @@ struct EncryptionConfiguration {
         let sizes = local.keySizes.map(ByteString.init).joined(separator: " or ")
         throw SyntaxError(
           key["secret"]?.position ?? key.position,
-          "a secret of \(member.name) has \(sizes) bytes, in base64")
+          "a secret of \(member.name) has \(sizes) bytes, in base64; for a new key, run 'openssl rand -base64 32'"
+        )
       }
       return .local(local, name: try Self.text("name", in: key), secret: secret)
     }

@@ -32,7 +32,7 @@ enum Program {
     var arguments = typed
     func report(_ lines: [String], _ status: Int32) -> Int32 {
       let command = CommandTree.command(in: arguments) ?? ""
-      var lines = lines + lines.compactMap { KubectlHint.advice(for: $0, about: arguments) }
+      var lines = lines
       // An error of several lines has its advice already.
       if lines.count == 1, let hint = Remedy.hint(for: lines[0], about: arguments) {
         lines.append(hint)

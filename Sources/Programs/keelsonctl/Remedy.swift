@@ -10,7 +10,7 @@ enum Remedy {
 
     let advice =
       table.first { message.contains($0.words) }?.advice
-      ?? missingObject(in: message) ?? usage(after: message, of: arguments)
+      ?? missingObject(in: message, of: arguments) ?? usage(after: message, of: arguments)
     return advice.map { "Hint: " + $0 }
   }
 
@@ -33,7 +33,7 @@ enum Remedy {
       "The lease has expired, or its ID is wrong. 'keelsonctl lease list' shows the leases, and"
         + " 'keelsonctl lease grant SECONDS' creates one."
     ),
-    ("etcdserver: key is not provided", "Give a key. For all keys, add --prefix to the empty key."),
+    ("etcdserver: key is not provided", "Give a key. In a script, look for an empty variable."),
     (
       "etcdserver: key not found", "Create the key first, without --ignore-value or --ignore-lease."
     ),
@@ -45,6 +45,7 @@ enum Remedy {
 
     ("etcdserver: no leader", checkMembers),
     ("etcdserver: request timed out", checkMembers),
+    ("etcdserver: unhealthy cluster", checkMembers),
     ("etcdserver: rpc not supported for learner", "Give a voting member in --endpoints."),
     (
       "unknown service etcdserverpb.",
@@ -107,16 +108,13 @@ enum Remedy {
     ),
     ("invalid permission type", "The types are read, write and readwrite."),
     (
-      "empty password",
-      "Type a password, or give it on standard input with --interactive=false."
+      "etcdserver: user name is empty",
+      "The etcd API has authentication enabled: give --user or --cert, or use 'kubectl keelson'."
     ),
     (
       "etcdserver: authentication failed",
       "Check the name and the password in --user. The user root can set a new password with"
         + " 'keelsonctl user passwd NAME'."
-    ),
-    (
-      "etcdserver: root user does not have root role", "Run 'keelsonctl user grant-role root root'."
     ),
     (
       "etcdserver: invalid auth management",
@@ -134,8 +132,8 @@ enum Remedy {
     ),
     (
       " has no deletion of ",
-      "Check the name, and the namespace in -n. 'keelsonctl kube history --since 1h' lists recent"
-        + " changes."
+      "Check the name, and its namespace if it has one. 'keelsonctl kube history --since 1h' lists"
+        + " recent changes."
     ),
     (
       "is in the future (status",
@@ -168,14 +166,21 @@ enum Remedy {
     ("HTTP request to an HTTPS server", "Write https:// in the server's address."),
     (
       "is there already and stays as it is",
-      "Use the existing file, or write to another folder with --dir."
+      "For another certificate, give a new name in --out. For another CA, give a new --dir."
+    ),
+    (
+      "is for another name",
+      "Use a name that the server's certificate has. To add a name for the Kubernetes API, put it"
+        + " into --kube-cert-sans on each member, and restart the members."
     ),
   ]
 
-  private static func missingObject(in message: String) -> String? {
-    guard let match = message.prefixMatch(of: /([a-z0-9.-]+) "[^"]+" not found/) else { return nil }
+  /// The advice names no whole command, which would lose the source and the moment of the user's.
+  private static func missingObject(in message: String, of arguments: [String]) -> String? {
+    guard message.prefixMatch(of: /[a-z0-9.-]+ "[^"]+" not found/) != nil else { return nil }
+    let listing = arguments.starts(with: ["kube", "history"]) ? "'history'" : "'get'"
     return
-      "Check the name, and the namespace in -n. 'keelsonctl kube get \(match.1) -A' lists them."
+      "Check the name, and its namespace if it has one. Without a name, \(listing) shows a list."
   }
 
   // MARK: Command lines
@@ -184,6 +189,12 @@ enum Remedy {
   private static func usage(after message: String, of arguments: [String]) -> String? {
     let (command, path) = CommandTree.selection(in: arguments)
     let help = "'\((["keelsonctl"] + path).joined(separator: " ")) --help'"
+
+    // The flags of a misspelt subcommand are unknown to its parent.
+    let words = arguments.prefix { $0 != "--" }.filter { !$0.hasPrefix("-") }
+    if message.hasPrefix("unknown "), let unknown = CommandTree.unknownSubcommand(among: words) {
+      return "There is no command '\(unknown.parent) \(unknown.word)'. \(help) lists the commands."
+    }
 
     if message.hasPrefix("unknown flag: ") || message.hasPrefix("unknown shorthand flag: ") {
       let typed = String(message.trimmingPrefix("unknown flag: "))

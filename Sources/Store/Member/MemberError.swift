@@ -31,7 +31,7 @@ extension MemberError: CustomStringConvertible {
     case .locked(let directory):
       "the data directory \(directory) is in use by another process; stop it or use another one"
     case .notEmpty(let directory):
-      "\(directory) is not empty; remove it first if its content is not needed"
+      "\(directory) is not empty; use another directory, or stop its member and move it aside"
     case .ofEtcd(let directory):
       "\(directory) is the data directory of etcd, and is left as it is; for a member with its content run "
         + "'keelsonctl snapshot restore \(directory) --data-dir NEW', or 'keelsonctl migrate-from' while etcd runs"

@@ -38,7 +38,7 @@ extension LogError: CustomStringConvertible {
     case .dropped(let index, let firstKept):
       "entry \(index) is no longer in the log, which begins at \(firstKept); use a snapshot"
     case .notEmpty(let directory):
-      "\(directory) has a log already; remove it first if its content is not needed"
+      "\(directory) has a log already; use another directory, or move this one aside"
     }
   }
 

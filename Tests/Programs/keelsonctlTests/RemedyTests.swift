@@ -15,7 +15,11 @@ struct RemedyTests {
       ("unknown flag: --target", "backup list", "Did you mean --backup-target?"),
       ("unknown flag: --nosuch", "put a b", "Hint: 'keelsonctl put --help' lists the flags."),
       ("get command needs one argument as key", "get", "'keelsonctl get --help'"),
-      ("configmaps \"price\" not found", "kube get", "'keelsonctl kube get configmaps -A'"),
+      ("configmaps \"price\" not found", "kube get", "Without a name, 'get'"),
+      ("configmaps \"price\" not found", "kube history", "Without a name, 'history'"),
+      (
+        "unknown flag: --force", "member rm 1 --force", "There is no command 'keelsonctl member rm'"
+      ),
       ("failed to revoke lease (etcdserver: requested lease not found)", "lease", "lease list"),
       ("etcdserver: can only promote a learner member", "member promote", "votes already"),
       (
@@ -25,6 +29,12 @@ struct RemedyTests {
     ])
   func advice(message: String, line: String, words: String) {
     #expect(Self.hint(message, line)?.contains(words) == true)
+  }
+
+  @Test("does not turn a deletion with an empty key into one of all keys")
+  func emptyKey() throws {
+    let hint = try #require(Self.hint("etcdserver: key is not provided", "del"))
+    #expect(!hint.contains("--prefix"))
   }
 
   @Test("is left out if the message has its own advice")

@@ -29,19 +29,6 @@ enum KubectlHint {
       "'get' reads keys; for objects, use 'kubectl get \(line)' or 'keelsonctl kube get \(line)'"
   }
 
-  /// Returns what to do about an error of a command for objects, if its message does not say.
-  static func advice(for message: String, about arguments: [String]) -> String? {
-    if arguments.starts(with: ["kube", "user"]), message.contains("is for another name") {
-      return "Add the server's name to --kube-cert-sans on each member, and restart the members."
-    }
-
-    guard arguments.first == "kube", message.contains("etcdserver: user name is empty") else {
-      return nil
-    }
-    return
-      "The etcd API has authentication enabled: give --user or --cert, or use 'kubectl keelson'."
-  }
-
   /// Returns the hint for a normalized command line; nil if it uses no such command or flag.
   static func text(for arguments: [String]) -> String? {
     let words = arguments.prefix { $0 != "--" }.filter { !$0.hasPrefix("-") }
