@@ -22,11 +22,12 @@ enum Remedy {
   private static let checkMembers =
     "Run 'keelsonctl status' on a member's machine, and start the members that are down."
 
-  /// The first row whose words occur in a message applies.
+  /// The first row whose words occur in a message applies. Any command can print a row's error, also
+  /// `del` and `compaction`, so advice must never lead to a wider range or the newest revision.
   private static let table: [(words: String, advice: String)] = [
     (
       "mvcc: required revision is a future revision",
-      "Give a lower revision. 'keelsonctl endpoint status -w fields' shows the current one."
+      "Check the number. The store has not reached that revision yet."
     ),
     (
       "etcdserver: requested lease not found",
@@ -109,7 +110,7 @@ enum Remedy {
     ("invalid permission type", "The types are read, write and readwrite."),
     (
       "etcdserver: user name is empty",
-      "The etcd API has authentication enabled: give --user or --cert, or use 'kubectl keelson'."
+      "The etcd API has authentication enabled: give --user or --cert."
     ),
     (
       "etcdserver: authentication failed",
@@ -139,6 +140,7 @@ enum Remedy {
       "is in the future (status",
       "Give a lower revision. 'keelsonctl kube history --since 1h' shows recent ones."
     ),
+    ("no file in the folder ends in", "Check the path. For manifests in subfolders, add -R."),
     (
       "unable to parse requirement",
       "Write a selector as in -l app=web,tier!=db or -l 'app in (web,shop)'."

@@ -31,10 +31,15 @@ struct RemedyTests {
     #expect(Self.hint(message, line)?.contains(words) == true)
   }
 
-  @Test("does not turn a deletion with an empty key into one of all keys")
-  func emptyKey() throws {
-    let hint = try #require(Self.hint("etcdserver: key is not provided", "del"))
-    #expect(!hint.contains("--prefix"))
+  @Test(
+    "does not lead a command that deletes to all keys, or to the newest revision",
+    arguments: [
+      ("etcdserver: key is not provided", "del", "--prefix"),
+      ("etcdserver: mvcc: required revision is a future revision", "compaction 99", "current"),
+    ])
+  func deletions(message: String, line: String, dangerous: String) throws {
+    let hint = try #require(Self.hint(message, line))
+    #expect(!hint.contains(dangerous))
   }
 
   @Test("is left out if the message has its own advice")

@@ -131,7 +131,9 @@ struct KubeInitCluster: AsyncParsableCommand {
     }
     guard let advertised = try await store.advertisedServer() else {
       throw .badArguments(
-        "no member serves the Kubernetes API on an address that nodes can reach: give --server")
+        "no member serves the Kubernetes API on an address that nodes can reach: start the"
+          + " members with --listen-kube-urls=https://0.0.0.0:6443, or give a load balancer in --server"
+      )
     }
     return advertised
   }

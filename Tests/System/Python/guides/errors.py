@@ -44,6 +44,8 @@ STEPS = [
     ("", "start_member\nkubectl create namespace shop\nkubectl keelson user ann --group team -n shop --clusterrole edit"),
     ("damaged:", "keelsonctl snapshot save whole.db\nhead -c 9000 whole.db > part.db\nkeelsonctl snapshot restore part.db"),
     ("", "prints '^Hint: .*member list' keelsonctl member remove 1234"),
+    ("it does not exist; check the path", "keelsonctl backup list --backup-target file:///tmp --backup-key-file absent.key"),
+    ("", "mkdir -p top/inner\nprints 'add -R' kubectl keelson apply -f top"),
     ("address already in use", "keelson --data-dir second"),
     ("is in use by another process", f"keelson --data-dir /var/lib/keelson {OTHER_PORTS}"),
     ("admin.kubeconfig: permission denied", f"{WITHOUT_ROOT} kubectl --kubeconfig /var/lib/keelson/kube/admin.kubeconfig get pods"),
