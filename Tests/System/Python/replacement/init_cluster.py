@@ -46,7 +46,7 @@ class InitCluster(Case):
 
     def test_errors(self) -> None:
         self.member = Member(self).start()
-        self.assertIn("give --server", self.init().stderr)
+        self.assertRegex(self.init().stderr, "--listen-kube-urls.*--server")
         self.assertIn("https://HOST:PORT is expected", self.init("--server=http://localhost").stderr)
         self.assertIn("a CIDR is expected", self.init("--pod-network-cidr=10").stderr)
 
