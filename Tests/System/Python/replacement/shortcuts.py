@@ -71,7 +71,8 @@ class Shortcuts(Case):
         self.assertEqual(apply()[0], 403)
 
         until(lambda: log.read_text().count("\n") >= 5, "the audit events")
-        events = [json.loads(line) for line in log.read_text().splitlines()]
+        # An event is queued when its request has ended, which can be after the client's next one.
+        events = sorted(map(json.loads, log.read_text().splitlines()), key=lambda event: event["requestReceivedTimestamp"])
         self.assertEqual([event["responseStatus"]["code"] for event in events], [201, 200, 200, 200, 403])
         for field in ("requestObject", "responseObject", "annotations"):
             self.assertEqual([event[field] for event in events[2:4]], [events[1][field]] * 2)
