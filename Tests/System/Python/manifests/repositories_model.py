@@ -130,7 +130,8 @@ class Layout:
 
     def add_overlays(self, app):
         root = f"apps/{app}"
-        home = self.rng.choice(["base", "shared"])
+        # By default, Argo CD refuses a file outside the folder of its kustomization.
+        home = self.rng.choice(["base", "base" if self.tool == "argo" else "shared"])
         resource = self.add_site(app, f"{root}/{home}", "manifest", LISTED_NAMES)
         base = self.rng.choice(["kustomization.yaml", "kustomization.yml", "Kustomization"])
         self.files[f"{root}/base/{base}"] = {"resources": [f"../{home}/{resource}"]}
