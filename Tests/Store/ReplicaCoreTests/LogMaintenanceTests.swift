@@ -64,6 +64,19 @@ struct LogMaintenanceTests {
     "retains its log for a member that was sent a snapshot, up to a number of bytes",
     arguments: [1 << 20, 1 << 17])
   func heldBytes(most: Int) throws {
+    #expect(try Self.isLogHeld(bytesMax: most) == (most == 1 << 20))
+  }
+
+  @Test(
+    "retains it across a quorum check, but not for a member that has gone",
+    arguments: [(silentTimeouts: 1, isHeld: true), (silentTimeouts: 3, isHeld: false)])
+  func heldWhileSilent(silentTimeouts: Int, isHeld: Bool) throws {
+    #expect(try Self.isLogHeld(bytesMax: 1 << 20, silentTimeouts: silentTimeouts) == isHeld)
+  }
+
+  /// Returns whether a flush leaves the entries that follow a member's snapshot.
+  /// - Parameter silentTimeouts: for how many election timeouts before the flush the member does not respond.
+  private static func isLogHeld(bytesMax most: Int, silentTimeouts: Int = 0) throws -> Bool {
     let group = try ReplicaGroup(3)
     group.configure = {
       $0.catchUpEntries = 5
@@ -92,8 +105,10 @@ struct LogMaintenanceTests {
       group.tick()
     }
     #expect(replica.appliedIndex.rawValue >= state.rawValue + 60)
+
+    group.loses = { $0.to == follower.id }
+    group.tick(silentTimeouts * RaftSettings().electionTicks)
     group.step(leader, .engineFlushed(through: replica.appliedIndex))
-    let isHeld = replica.log.firstIndex <= state.next
-    #expect(isHeld == (most == 1 << 20), "the log begins at \(replica.log.firstIndex)")
+    return replica.log.firstIndex <= state.next
   }
 }

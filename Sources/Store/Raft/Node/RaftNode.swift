@@ -245,6 +245,12 @@ public struct RaftNode: Sendable {
     progress.map { ($0.member, $0.matchIndex, $0.isActive) }
   }
 
+  /// Returns whether a follower has not responded for a whole election timeout. `isActive` cannot tell, because it is
+  /// false for a moment after each quorum check, and after each report of lost state.
+  public func isSilent(_ member: MemberID) -> Bool {
+    progress.contains { $0.member == member && $0.isSilent }
+  }
+
   /// Whether this member applies entries an election timeout or more after they were committed, as it does when its
   /// disk or its engine cannot keep up.
   public var isLagging: Bool { commitLag.ticks >= settings.electionTicks }

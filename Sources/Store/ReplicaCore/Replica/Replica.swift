@@ -439,7 +439,7 @@ public final class Replica {
   }
 
   /// Returns the last entry that may be truncated without affecting followers that are catching up after a snapshot.
-  /// Entries after `kept` stay anyway. Followers that are inactive or too far behind are not waited for.
+  /// Entries after `kept` stay anyway. Followers that are silent or too far behind are not waited for.
   private func heldForSnapshots(behind kept: LogIndex) -> LogIndex {
     var held = LogIndex(UInt64.max)
     if snapshotsInFlight.isEmpty { return held }
@@ -449,10 +449,10 @@ public final class Replica {
       let reached = max(state, follower.matchIndex)
       let isNear =
         reached >= oldest && kept.rawValue <= reached.rawValue + ReplicaLimits.entriesHeldForState
-      if follower.isActive, isNear, reached < kept {
-        held = min(held, reached)
-      } else if !follower.isActive || !isNear || follower.matchIndex >= kept {
+      if node.isSilent(follower.member) || !isNear || follower.matchIndex >= kept {
         snapshotsInFlight[follower.member] = nil
+      } else if reached < kept {
+        held = min(held, reached)
       }
     }
     return held
