@@ -83,6 +83,14 @@ struct KnownDifference {
         "test_deleting_a_collection_is_no_way_around_a_protected_name"
       )),
     KnownDifference(
+      what: "an ABAC policy with an unknown field, kind or version stops the start",
+      reason:
+        "kube-apiserver ignores what it does not know, so a misspelt line can allow everything to every user",
+      test: (
+        "KubernetesRules/RegistryTests/Authorization/ABACTests.swift",
+        "a mistake is refused with its line"
+      )),
+    KnownDifference(
       what:
         "the audit log never has the bodies of requests and responses for Secrets and ConfigMaps",
       reason: "a mistake in the policy then discloses no credentials",
