@@ -258,15 +258,10 @@ struct TargetInspector {
 }
 
 extension ArchiveJob.Session {
-  /// The target in which this member last saw a backup of the timeline. It is empty if unknown.
-  private var seenTarget: Bytes? { try? job.disk.read("seen/\(timeline)", 0..<4_096) }
-
-  private var targetName: Bytes { Bytes(job.target.description.utf8) }
-
-  /// Whether this member has seen a backup of the timeline in this target, also before a restart.
-  fileprivate var hasSeenBackup: Bool { seenTarget.map { $0.isEmpty || $0 == targetName } ?? false }
+  /// Whether this member has seen a backup of the timeline, also before a restart.
+  fileprivate var hasSeenBackup: Bool { (try? job.disk.read("seen/\(timeline)", 0..<1)) != nil }
 
   fileprivate func noteBackupSeen() {
-    if seenTarget != targetName { try? job.disk.replace("seen/\(timeline)", targetName) }
+    if !hasSeenBackup { try? job.disk.put("seen/\(timeline)", []) }
   }
 }

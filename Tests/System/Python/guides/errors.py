@@ -112,14 +112,8 @@ STEPS = [
          "eventually prints 'changes are not backed up' keelsonctl status\n[ $((SECONDS - started)) -lt 45 ]"),
     ("", "grep ReadWritePaths /run/keelson.log"),
     # The service can continue what root has started in its target.
-    ("", "install -d -o keelson /mnt/first /mnt/second\nkeelsonctl backup create --backup-target file:///mnt/first\n"
+    ("", "install -d -o keelson /mnt/first\nkeelsonctl backup create --backup-target file:///mnt/first\n"
          "[ -z \"$(find /mnt/first -user root)\" ]"),
-    # A new target has lost nothing, but one that was emptied has.
-    ("", "setting KEELSON_BACKUP_TARGET=file:///mnt/first\nsystemctl restart keelson\nkeelsonctl put key first\narchived\n"
-         "setting KEELSON_BACKUP_TARGET=file:///mnt/second\nsystemctl restart keelson\narchived\n"
-         "fails grep disappeared /run/keelson.log"),
-    ("", "systemctl restart keelson\nkeelsonctl put key second\narchived\nsystemctl stop keelson\nrm -r /mnt/second/*\n"
-         "systemctl start keelson\neventually grep disappeared /run/keelson.log"),
     ("", "install -d -o keelson /mnt/backups\nopenssl rand -base64 32 > wrong.key\n(umask 77; openssl rand -base64 32 > /etc/keelson/key)\n"
          "setting KEELSON_BACKUP_TARGET=file:///mnt/backups KEELSON_BACKUP_KEY_FILE=/etc/keelson/key"),
     ("permission denied; give the process's user access", "systemctl restart keelson"),
