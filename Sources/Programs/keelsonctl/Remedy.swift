@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import KeelsonAPIMachinery
 internal import KeelsonPrimitives
 
 /// Adds a line of advice to the errors whose own wording scripts match, such as those of etcd.
@@ -9,7 +10,7 @@ enum Remedy {
     if message.contains("did you mean") { return nil }
 
     let advice =
-      table.first { message.contains($0.words) }?.advice
+      table.first { message.contains($0.words) }?.advice ?? missingCA(in: message, of: arguments)
       ?? missingObject(in: message, of: arguments) ?? usage(after: message, of: arguments)
     return advice.map { "Hint: " + $0 }
   }
@@ -185,6 +186,12 @@ enum Remedy {
       "Check the name, and its namespace if it has one. Without a name, \(listing) shows a list."
   }
 
+  private static func missingCA(in message: String, of arguments: [String]) -> String? {
+    let readsCA = ["pki", "cluster"].contains(arguments.first)
+    guard readsCA, message.contains(".crt: No such file") else { return nil }
+    return "Give --dir the folder that 'pki ca' or 'cluster bootstrap' has written."
+  }
+
   // MARK: Command lines
 
   /// Returns the flag that was probably meant, or else how the command is used.
@@ -221,10 +228,8 @@ enum Remedy {
     let flags = page.matches(of: /\n  (?:-[A-Za-z], )?(--[a-z-]+)/).map { String($0.1) }
     let usable = flags.filter { Plugin.flags == nil || !FlagTable.isGlobal($0) }
 
-    let nearest = usable.min { EditDistance.between($0, typed) < EditDistance.between($1, typed) }
-    if let nearest, EditDistance.between(nearest, typed) <= max(1, typed.count / 4) {
-      return nearest
-    }
+    let nearest = EditDistance.nearest(ByteString(typed), among: usable.map(ByteString.init))
+    if let first = nearest.first { return String(first) }
     return usable.first { $0.hasPrefix(typed) || $0.hasSuffix(typed.dropFirst()) }
   }
 }

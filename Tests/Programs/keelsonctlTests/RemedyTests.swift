@@ -12,6 +12,7 @@ struct RemedyTests {
     "says what to do",
     arguments: [
       ("unknown flag: --prun", "kube apply", "Did you mean --prune?"),
+      ("cannot read a/ca.crt: No such file or directory", "pki client ann", "Give --dir"),
       ("unknown flag: --target", "backup list", "Did you mean --backup-target?"),
       ("unknown flag: --nosuch", "put a b", "Hint: 'keelsonctl put --help' lists the flags."),
       ("get command needs one argument as key", "get", "'keelsonctl get --help'"),

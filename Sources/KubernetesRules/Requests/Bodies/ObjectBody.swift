@@ -204,7 +204,7 @@ public struct ObjectBody: Hashable, Sendable {
     if isCustom, named.apiVersion == kind.apiVersion {
       let cause = FieldError.invalid("kind", .string(named.kind), "must be \(kind.kind)")
       let name = written.value[path: "metadata", "name"]?.string ?? ""
-      let group = ByteString(kind.apiVersion.split(separator: "/").first ?? "")
+      let group = ResourceTable.groupAndVersion(kind.apiVersion).group
       throw .invalid(group: group, kind: named.kind, name: name, [cause])
     }
     if isCustom || named.kind == kind.kind && !shared.contains(kind.kind) {
