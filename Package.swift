@@ -635,7 +635,7 @@ let package = Package(
       "Store/Member",
       [
         "Access", "Engine", "Environment", "MVCC", "Member", "Primitives", "Raft", "ReplicaCore",
-        "Simulation", "SnapshotFile",
+        "Simulation", "SnapshotFile", "Storage",
       ], exclude: ["Released"]),
     tests(
       "Backups/Jobs",

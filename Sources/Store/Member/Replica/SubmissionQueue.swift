@@ -35,10 +35,26 @@ final class SubmissionQueue: Sendable {
     /// The highest term of any queued message, and the highest commit index of any queued heartbeat.
     var newest = (term: Term.zero, commit: LogIndex.zero)
     var peerEvents: [PeerEvent] = []
+    /// How many messages arrived before the first queued snapshot; nil if no snapshot is queued.
+    var messagesBeforeSnapshot: Int?
     var flushedIndex: LogIndex?
     var hasWrittenDeletions = false
     var spareRemovals: [@Sendable () -> Void] = []
     var isClosed = false
+
+    mutating func append(_ arrived: ArraySlice<Message>) {
+      for message in arrived {
+        let bytes = message.estimatedBytes
+        if messageBytes + bytes > MemberLimits.peerInboxBytes, !messages.isEmpty { return }
+        messageBytes += bytes
+        messages.append(message)
+        if !message.isAboutReads { longMessages += 1 }
+        newest.term = max(newest.term, message.term)
+        if case .heartbeat(let commit, _, _) = message.content {
+          newest.commit = max(newest.commit, commit)
+        }
+      }
+    }
   }
 
   /// The drained contents of the queue.
@@ -105,21 +121,7 @@ final class SubmissionQueue: Sendable {
   /// Queues peer messages. The caller must then run the replica's loop or call `signal`. Messages beyond the size limit
   /// are dropped, which Raft treats as network loss.
   func add(_ messages: [Message]) {
-    state.withLock { state in
-      for message in messages {
-        let bytes = message.estimatedBytes
-        if state.messageBytes + bytes > MemberLimits.peerInboxBytes, !state.messages.isEmpty {
-          return
-        }
-        state.messageBytes += bytes
-        state.messages.append(message)
-        if !message.isAboutReads { state.longMessages += 1 }
-        state.newest.term = max(state.newest.term, message.term)
-        if case .heartbeat(let commit, _, _) = message.content {
-          state.newest.commit = max(state.newest.commit, commit)
-        }
-      }
-    }
+    state.withLock { $0.append(messages[...]) }
   }
 
   var hasReads: Bool { state.withLock { !$0.reads.isEmpty } }
@@ -142,6 +144,9 @@ final class SubmissionQueue: Sendable {
   func add(_ peerEvents: PeerEvent) {
     let isClosed = state.withLock { state in
       if state.isClosed, case .again = peerEvents { return true }
+      if case .snapshotArrived = peerEvents, state.messagesBeforeSnapshot == nil {
+        state.messagesBeforeSnapshot = state.messages.count
+      }
       state.peerEvents.append(peerEvents)
       return false
     }
@@ -191,6 +196,9 @@ final class SubmissionQueue: Sendable {
   func signal() { wake.signal() }
 
   /// Drains the queue into `contents`, swapping the buffers to reuse their memory.
+  ///
+  /// Messages that arrived after a snapshot stay queued for the next call. The replica handles messages first, so it
+  /// would reject the entries that follow the snapshot, and the leader would send another one.
   func take(into contents: inout Contents) {
     contents.submissions.removeAll(keepingCapacity: true)
     contents.reads.removeAll(keepingCapacity: true)
@@ -209,6 +217,12 @@ final class SubmissionQueue: Sendable {
       state.hasWrittenDeletions = false
       contents.spareRemovals = exchange(&state.spareRemovals, with: [])
       contents.isClosed = state.isClosed
+
+      if let count = state.messagesBeforeSnapshot.take(), count < contents.messages.count {
+        state.append(contents.messages[count...])
+        contents.messages.removeSubrange(count...)
+        wake.signal()
+      }
     }
   }
 
