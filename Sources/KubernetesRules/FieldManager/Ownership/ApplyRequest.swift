@@ -24,7 +24,8 @@ struct ApplyRequest {
       manager: manager, apiVersion: apiVersion, time: former?.time, fields: own)
     managed[manager] = entry
     var merged = TypedValue.merged(configuration, into: live, schema)
-    // Controllers mostly apply the same fields again, and then there is nothing to remove.
+    // Controllers mostly apply the same fields again, and then there is nothing to remove. kube-apiserver prunes
+    // even then, and drops an applied `{}` in which only empty lists would remain.
     if versions != nil || former?.fields.subtracting(own).isEmpty == false {
       merged = try pruned(merged, former, managed)
     }

@@ -99,6 +99,18 @@ struct FieldOwnershipTests {
     #expect(fields.titles.count == 2)
   }
 
+  @Test("remove nothing by applying the same empty map again")
+  func emptyMapAppliedAgain() {
+    var gadget = Story(apiVersion: "a.example/v1", kind: "Gadget")
+    gadget.apply(#"{"spec":{}}"#, by: "one")
+    // Defaults have no owner.
+    let defaulted = Value.object(["set": .array([]), "size": 3])
+    gadget.object = gadget.object?.with("spec", defaulted)
+
+    #expect(gadget.apply(#"{"metadata":{"labels":{"a":"1"}},"spec":{}}"#, by: "one") == nil)
+    #expect(gadget.object?["spec"] == defaulted)
+  }
+
   @Test("own the fields that they wrote last")
   func updates() {
     var pod = Story()

@@ -36,7 +36,8 @@ struct CustomResourceDifferentialTests {
     let intended = run.intended.map { "\($0) \($1)" }.sorted()
     let statuses = run.statuses.map { "\($0): \($1)" }.sorted()
     print("\(run.cases) cases with the statuses \(statuses); intended differences: \(intended)")
-    #expect(run.intended.values.reduce(0, +) < run.cases / 20)
+    // A class that matches this often may hide other differences.
+    for (kind, count) in run.intended { #expect(count < run.cases / 20, "\(kind)") }
     let replay = run.generator.random.replay("CustomResourceDifferentialTests")
     for failure in run.failures { Issue.record("\(failure)\n\(replay)") }
     for status in [200, 201, 422] { #expect(run.statuses[status, default: 0] > run.cases / 50) }

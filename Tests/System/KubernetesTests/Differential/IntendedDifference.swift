@@ -8,6 +8,9 @@ enum IntendedDifference: String {
   case invalidRest
   /// A map or list from which an apply removes everything stays empty, as in later releases, instead of becoming null.
   case emptiedByApply
+  /// A map that is applied as `{}` again keeps its contents. kube-apiserver removes it if it holds an empty list,
+  /// although the configuration still has it.
+  case emptyMapAppliedAgain
   /// An object with a value of the wrong type keeps its `managedFields`, and can be repaired by an apply.
   case mistypedObject
   /// A write of the status neither takes nor releases the ownership of metadata, as in later releases.
@@ -31,6 +34,8 @@ enum IntendedDifference: String {
     }
     if request.type == ComparedServer.applyType, current != nil, isEmptied {
       self = .emptiedByApply
+    } else if let current, Self.differOnlyInEmptyMaps(of: request, over: current, here, there) {
+      self = .emptyMapAppliedAgain
     } else if there.message.hasPrefix("failed to create typed live object")
       || isUntracked == true && here.untracked.differences(from: there.untracked).isEmpty
     {
@@ -44,6 +49,29 @@ enum IntendedDifference: String {
     } else {
       return nil
     }
+  }
+
+  private static func differOnlyInEmptyMaps(
+    of request: SampleRequest, over current: Value, _ here: ComparedServer.Outcome,
+    _ there: ComparedServer.Outcome
+  ) -> Bool {
+    guard request.type == ComparedServer.applyType, let body = request.body,
+      here.status == 200, there.status == 200,
+      let ours = here.untracked.response.elements?.first,
+      let theirs = there.untracked.response.elements?.first
+    else { return false }
+
+    let kept = emptyMaps(in: body).filter { path in
+      let members = current.value(at: path)?.object?.members ?? []
+      return members.contains { $0.value == .array([]) }
+        && ours.value(at: path) == current.value(at: path)
+    }
+    return !kept.isEmpty && theirs.resetting(kept + [["metadata", "generation"]], to: ours) == ours
+  }
+
+  private static func emptyMaps(in value: Value, at path: [ByteString] = []) -> [[ByteString]] {
+    if value == .emptyObject { return [path] }
+    return (value.object?.members ?? []).flatMap { emptyMaps(in: $0.value, at: path + [$0.name]) }
   }
 
   private static func differOnlyInOwnedMetadata(
