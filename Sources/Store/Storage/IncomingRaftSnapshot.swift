@@ -98,7 +98,8 @@ extension IncomingRaftSnapshot {
   public func offer(
     to replica: Replica, at now: MonotonicTime, into effects: inout [ReplicaEffect]
   ) throws(StorageError) -> Bool {
-    guard replica.leader == sender, replica.role == .follower else {
+    // A replica that has taken another snapshot counts as failed until it is replaced.
+    guard replica.leader == sender, replica.role == .follower, !replica.hasFailed else {
       discard()
       return false
     }

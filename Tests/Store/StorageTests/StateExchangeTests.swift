@@ -9,17 +9,18 @@ import Testing
 struct StateExchangeTests {
   @Test(
     "is the one after which the log starts, whatever else has arrived",
-    arguments: [(10, 20), (20, 10)] as [(UInt64, UInt64)])
-  func twoStates(first: UInt64, second: UInt64) throws {
+    arguments: [(10, 20), (20, 10)] as [(UInt64, UInt64)], [false, true])
+  func twoStates(indexes: (first: UInt64, second: UInt64), isOffered: Bool) throws {
     let machine = Machine()
     try machine.open()
     machine.follow()
-    let taken = try machine.receive(LogIndex(first))
-    _ = try machine.receive(LogIndex(second))
+    let taken = try machine.receive(LogIndex(indexes.first))
+    let other = try machine.receive(LogIndex(indexes.second))
     #expect(try machine.offer(taken))
+    if isOffered { #expect(try !machine.offer(other)) }
     machine.crash(seed: 1)
     try machine.open()
-    #expect(machine.replica?.appliedIndex == LogIndex(first))
+    #expect(machine.replica?.appliedIndex == LogIndex(indexes.first))
   }
 
   @Test(
