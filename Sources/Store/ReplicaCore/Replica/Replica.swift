@@ -439,7 +439,8 @@ public final class Replica {
   }
 
   /// Returns the last entry that may be truncated without affecting followers that are catching up after a snapshot.
-  /// Entries after `kept` stay anyway. Followers that are silent or too far behind are not waited for.
+  /// Followers that have passed `kept` need no more care, and those that are silent or too far behind are not
+  /// waited for.
   private func heldForSnapshots(behind kept: LogIndex) -> LogIndex {
     var held = LogIndex(UInt64.max)
     if snapshotsInFlight.isEmpty { return held }
@@ -451,7 +452,7 @@ public final class Replica {
         reached >= oldest && kept.rawValue <= reached.rawValue + ReplicaLimits.entriesHeldForState
       if node.isSilent(follower.member) || !isNear || follower.matchIndex >= kept {
         snapshotsInFlight[follower.member] = nil
-      } else if reached < kept {
+      } else {
         held = min(held, reached)
       }
     }
