@@ -11,7 +11,8 @@ enum Remedy {
 
     let advice =
       table.first { message.contains($0.words) }?.advice ?? missingCA(in: message, of: arguments)
-      ?? missingObject(in: message, of: arguments) ?? usage(after: message, of: arguments)
+      ?? missingObject(in: message, of: arguments) ?? missingFiles(in: message, of: arguments)
+      ?? usage(after: message, of: arguments)
     return advice.map { "Hint: " + $0 }
   }
 
@@ -141,7 +142,6 @@ enum Remedy {
       "is in the future (status",
       "Give a lower revision. 'keelsonctl kube history --since 1h' shows recent ones."
     ),
-    ("no file in the folder ends in", "Check the path. For manifests in subfolders, add -R."),
     (
       "unable to parse requirement",
       "Write a selector as in -l app=web,tier!=db or -l 'app in (web,shop)'."
@@ -184,6 +184,13 @@ enum Remedy {
     let listing = arguments.starts(with: ["kube", "history"]) ? "'history'" : "'get'"
     return
       "Check the name, and its namespace if it has one. Without a name, \(listing) shows a list."
+  }
+
+  /// `delete -R` in the wrong folder would delete the objects of a whole repository.
+  private static func missingFiles(in message: String, of arguments: [String]) -> String? {
+    guard message.contains("no file in the folder ends in") else { return nil }
+    if arguments.starts(with: ["kube", "delete"]) { return "Check the path." }
+    return "Check the path. For manifests in subfolders, add -R."
   }
 
   private static func missingCA(in message: String, of arguments: [String]) -> String? {

@@ -16,6 +16,7 @@ struct RemedyTests {
       ("unknown flag: --target", "backup list", "Did you mean --backup-target?"),
       ("unknown flag: --nosuch", "put a b", "Hint: 'keelsonctl put --help' lists the flags."),
       ("get command needs one argument as key", "get", "'keelsonctl get --help'"),
+      (".: no file in the folder ends in .yaml", "kube apply -f .", "add -R"),
       ("configmaps \"price\" not found", "kube get", "Without a name, 'get'"),
       ("configmaps \"price\" not found", "kube history", "Without a name, 'history'"),
       (
@@ -33,10 +34,11 @@ struct RemedyTests {
   }
 
   @Test(
-    "does not lead a command that deletes to all keys, or to the newest revision",
+    "does not lead a command that deletes to more data, or to the newest revision",
     arguments: [
       ("etcdserver: key is not provided", "del", "--prefix"),
       ("etcdserver: mvcc: required revision is a future revision", "compaction 99", "current"),
+      (".: no file in the folder ends in .yaml", "kube delete -f .", "-R"),
     ])
   func deletions(message: String, line: String, dangerous: String) throws {
     let hint = try #require(Self.hint(message, line))
