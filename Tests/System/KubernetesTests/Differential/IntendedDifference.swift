@@ -55,18 +55,23 @@ enum IntendedDifference: String {
     of request: SampleRequest, over current: Value, _ here: ComparedServer.Outcome,
     _ there: ComparedServer.Outcome
   ) -> Bool {
-    guard request.type == ComparedServer.applyType, let body = request.body,
-      here.status == 200, there.status == 200,
-      let ours = here.untracked.response.elements?.first,
-      let theirs = there.untracked.response.elements?.first
-    else { return false }
-
+    guard request.type == ComparedServer.applyType, let body = request.body else { return false }
     let kept = emptyMaps(in: body).filter { path in
       let members = current.value(at: path)?.object?.members ?? []
       return members.contains { $0.value == .array([]) }
-        && ours.value(at: path) == current.value(at: path)
+        && here.stored.value(at: path) == current.value(at: path)
+        && there.stored.value(at: path) != current.value(at: path)
     }
-    return !kept.isEmpty && theirs.resetting(kept + [["metadata", "generation"]], to: ours) == ours
+    if kept.isEmpty { return false }
+
+    // The removal also raises the generation, and ends the ownership of other managers.
+    func undone(_ object: Value) -> Value {
+      object.resetting(kept + [["metadata", "generation"]], to: here.stored)
+    }
+    var expected = there.untracked
+    expected.response = .array((expected.response.elements ?? []).map(undone))
+    expected.stored = undone(expected.stored)
+    return here.untracked.differences(from: expected).isEmpty
   }
 
   private static func emptyMaps(in value: Value, at path: [ByteString] = []) -> [[ByteString]] {
