@@ -62,8 +62,10 @@ enum MemberSettings {
   /// The first use says where the variables come from.
   private static let announced: [String: String] = {
     for file in files {
-      let note = file.variables == nil ? "Cannot read" : "Using"
-      Output.writeError("\(note) the member's settings in \(file.path)\n")
+      let settings = "the member's settings in \(file.path)"
+      Output.writeError(
+        file.variables == nil
+          ? "Cannot read \(settings); to use them, run this with sudo\n" : "Using \(settings)\n")
     }
 
     // Most commands need none of these files, and the others say that a key is missing.

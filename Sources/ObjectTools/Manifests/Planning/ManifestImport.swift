@@ -170,7 +170,7 @@ package struct ManifestImport {
     do throws(SourceError) {
       if options.membership?.prunes == true, try file.open().read(upTo: 1).isEmpty {
         // A failed `render > file` leaves this, and all its objects would be pruned.
-        throw SourceError("the file is empty; to prune its objects, remove it")
+        throw SourceError("the file is empty, so nothing is pruned; check the tool that writes it")
       }
       checker.isExport = try file.isExport()
       reader = DocumentReader(
