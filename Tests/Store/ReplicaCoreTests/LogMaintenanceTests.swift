@@ -74,9 +74,17 @@ struct LogMaintenanceTests {
     #expect(try Self.isLogHeld(bytesMax: 1 << 20, silentTimeouts: silentTimeouts) == isHeld)
   }
 
+  @Test("retains it if the snapshot is newer than the entries that are kept for lagging followers")
+  func heldForRecentSnapshot() throws {
+    #expect(try Self.isLogHeld(bytesMax: 1 << 20, writes: 3, silentTimeouts: 1))
+  }
+
   /// Returns whether a flush leaves the entries that follow a member's snapshot.
+  /// - Parameter writes: how many entries follow the snapshot.
   /// - Parameter silentTimeouts: for how many election timeouts before the flush the member does not respond.
-  private static func isLogHeld(bytesMax most: Int, silentTimeouts: Int = 0) throws -> Bool {
+  private static func isLogHeld(bytesMax most: Int, writes: UInt64 = 60, silentTimeouts: Int = 0)
+    throws -> Bool
+  {
     let group = try ReplicaGroup(3)
     group.configure = {
       $0.catchUpEntries = 5
@@ -91,7 +99,6 @@ struct LogMaintenanceTests {
     let leader = try #require(group.leader)
     let follower = try #require(group.machines.first { $0.id != leader.id })
     let replica = try #require(leader.replica)
-    let state = replica.appliedIndex
     // The member's messages arrive, but it receives nothing.
     group.loses = { message in
       guard message.to == follower.id, case .append(let request) = message.content else {
@@ -99,12 +106,18 @@ struct LogMaintenanceTests {
       }
       return !request.entries.isEmpty
     }
-    group.step(leader, .snapshotSent(to: follower.id, last: state))
-    for _ in 0..<60 {
-      Self.put(group, leader, bytes: 10_000)
-      group.tick()
+    func write(_ count: UInt64) {
+      for _ in 0..<count {
+        Self.put(group, leader, bytes: 10_000)
+        group.tick()
+      }
     }
-    #expect(replica.appliedIndex.rawValue >= state.rawValue + 60)
+
+    write(10)
+    let state = replica.appliedIndex
+    group.step(leader, .snapshotSent(to: follower.id, last: state))
+    write(writes)
+    #expect(replica.appliedIndex.rawValue >= state.rawValue + writes)
 
     group.loses = { $0.to == follower.id }
     group.tick(silentTimeouts * RaftSettings().electionTicks)
