@@ -133,9 +133,7 @@ package struct UndoSearch {
 
     let revision = first.entry.record.modRevision
     if let namespace = object.namespaceKey.flatMap({ trails[$0] }), !first.entry.isInferred {
-      let before = namespace.filter { $0.entry.record.modRevision < revision }
-      let versions = [namespace[0].old] + before.map(\.entry.state)
-      object.namespaceUID = versions.compactMap(\.self).last?.uid
+      object.namespaceUID = namespaceUID(before: first, among: namespace)
     }
     revisions[object.key] = .some(first.entry.isInferred ? nil : Revision(revision.rawValue - 1))
     let deletion = trail.last { $0.change.kind == .deletion }
@@ -143,6 +141,24 @@ package struct UndoSearch {
       .init(
         object: object, reversal: reversal,
         deletedBy: reversal.earlier == nil ? nil : deletion?.request?.author))
+  }
+
+  /// Returns the UID of the Namespace that held an object before a write.
+  ///
+  /// An earlier undo may have replaced the Namespace before it wrote the contents. Those belong to the replaced one.
+  private func namespaceUID(before write: AttributedWrite, among namespace: [AttributedWrite])
+    -> ByteString?
+  {
+    var moment = write.entry.record.modRevision
+    if let undone = namespace.first(where: isSelected)?.entry.record.modRevision,
+      let stored = write.old?.modRevision, stored < undone
+    {
+      moment = min(moment, undone)
+    }
+
+    let before = namespace.filter { $0.entry.record.modRevision < moment }
+    let versions = [namespace[0].old] + before.map(\.entry.state)
+    return versions.compactMap(\.self).last?.uid
   }
 
   /// Whether controllers create an object again if it is needed, so that it is never written.
@@ -172,16 +188,22 @@ package struct UndoSearch {
     goal.controllerMade.insert(trail[creation].key)
   }
 
-  /// Drops the dependents of the objects that were created and deleted in the period.
+  /// Drops the dependents of the objects that were created and deleted in the period. If such an
+  /// object was created again, what controllers have made for it goes with it.
   private mutating func dropTargets(among dependents: Set<Bytes>) {
     var graph = DependencyGraph(goal.pastTable)
     for target in goal.targets where dependents.contains(target.object.key) {
       graph.insert(target.object.record)
     }
-    let absent = goal.targets.filter { $0.reversal?.earlier == nil && $0.reversal?.current == nil }
-    let forecast = graph.forecast(after: absent.map { .delete($0.object.key) })
-    goal.targets.removeAll {
-      $0.reversal?.current == nil && forecast.deletion(of: $0.object.key) != nil
+    let created = goal.targets.filter { $0.reversal?.earlier == nil }
+    let absent = created.filter { $0.reversal?.current == nil }
+    let withoutAbsent = graph.forecast(after: absent.map { .delete($0.object.key) })
+    let withoutCreated = graph.forecast(after: created.map { .delete($0.object.key) })
+
+    goal.targets.removeAll { [controllerMade = goal.controllerMade] target in
+      let key = target.object.key
+      if target.reversal?.current == nil { return withoutAbsent.deletion(of: key) != nil }
+      return controllerMade.contains(key) && withoutCreated.deletion(of: key) != nil
     }
   }
 

@@ -53,6 +53,38 @@ struct UndoTests {
     }
   }
 
+  @Test("can be undone after it has replaced a namespace, and deleted the contents of that")
+  func replacedNamespace() async throws {
+    let namespace = try create("Namespace", "shop")
+    let start = store.revision
+    try store.act(as: "ann") { try $0.delete(namespace) }
+    try create("Namespace", "shop", as: "ann")
+    let manifest: ByteString =
+      "{apiVersion: v1, kind: ConfigMap, metadata: {name: new, namespace: shop}}"
+    let created = try store.act(as: "ann") { try $0.create(manifest) }
+
+    let end = store.revision
+    var undo = try await store.plan(after: start, ann)
+    try await store.execute(&undo)
+    #expect(try store.cluster.get(created) == nil)
+
+    var reversal = try await store.plan(after: end, WriteSelection())
+    try await store.execute(&reversal)
+    #expect(reversal.lines.contains("+ configmap/new"))
+    #expect(try store.cluster.get(created) != nil)
+  }
+
+  @Test("deletes a namespace that was created twice, without a conflict")
+  func namespaceCreatedTwice() async throws {
+    let start = store.revision
+    let namespace = try create("Namespace", "shop", as: "ann")
+    try store.act(as: "ann") { try $0.delete(namespace) }
+    try create("Namespace", "shop", as: "ann")
+
+    let plan = try await store.plan(after: start, ann)
+    #expect(plan.lines == ["- namespace/shop"])
+  }
+
   @Test(
     "writes one transaction, unless the store is too small for it",
     arguments: [nil, 128, 2] as [Int?])
