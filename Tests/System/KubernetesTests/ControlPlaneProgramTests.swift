@@ -64,8 +64,12 @@ struct ControlPlaneProgramTests {
     ) async throws -> String {
       let words = command.split(separator: " ").map(String.init)
       let found = try await cluster.kubectl(words, input: input, member: 1)
+      if found.code == 0 { return found.output }
+
+      // A wait that times out does not say what the controllers are waiting for.
+      let state = try await cluster.kubectl(["get", "pods,pvc,pv,events"], member: 1).output
       try #require(
-        found.code == 0, "\(command): \(found.errors)\(kubelets.errors)\(complaints)",
+        found.code == 0, "\(command): \(found.errors)\(kubelets.errors)\(complaints)\n\(state)",
         sourceLocation: location)
       return found.output
     }
