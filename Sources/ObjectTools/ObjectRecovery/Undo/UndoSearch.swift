@@ -29,6 +29,7 @@ package struct UndoSearch {
 
     let trails = Dictionary(grouping: writes, by: \.key)
     var dependents: Set<Bytes> = []
+    var remade: Set<Bytes> = []
     for (key, trail) in trails.sorted(by: { isOrdered($0.key, before: $1.key) }) {
       noteControllerObject(trail)
       guard let first = trail.firstIndex(where: isSelected), !isLeftToControllers(trail) else {
@@ -38,10 +39,13 @@ package struct UndoSearch {
       addTarget(undoing: trail[first...], trails)
       if trail[first].isConsequence {
         dependents.insert(key)
+        if goal.controllerMade.contains(key), followsSelectedCreation(trail[first], trails) {
+          remade.insert(key)
+        }
       }
     }
 
-    dropTargets(among: dependents)
+    dropTargets(among: dependents, remade: remade)
     for crd in goal.targets where crd.object.type.isA(.customResourceDefinitions) {
       if served.types.contains(where: { $0.qualifiedName == crd.object.name }) { continue }
       goal.table.define(pastCRD: crd.object.record)
@@ -188,9 +192,19 @@ package struct UndoSearch {
     goal.controllerMade.insert(trail[creation].key)
   }
 
-  /// Drops the dependents of the objects that were created and deleted in the period. If such an
-  /// object was created again, what controllers have made for it goes with it.
-  private mutating func dropTargets(among dependents: Set<Bytes>) {
+  /// Whether a consequence follows from a request on an object that a selected write had created.
+  private func followsSelectedCreation(
+    _ consequence: AttributedWrite, _ trails: [Bytes: [AttributedWrite]]
+  ) -> Bool {
+    guard let request = consequence.request,
+      let first = trails[writes[request.index].key]?.first(where: isSelected)
+    else { return false }
+    return first.change.kind == .creation && first.entry.record.modRevision < request.revision
+  }
+
+  /// Drops the dependents of the objects that were created and deleted in the period.
+  /// - Parameter remade: those of them that controllers have made again, for a successor of that object.
+  private mutating func dropTargets(among dependents: Set<Bytes>, remade: Set<Bytes>) {
     var graph = DependencyGraph(goal.pastTable)
     for target in goal.targets where dependents.contains(target.object.key) {
       graph.insert(target.object.record)
@@ -200,10 +214,10 @@ package struct UndoSearch {
     let withoutAbsent = graph.forecast(after: absent.map { .delete($0.object.key) })
     let withoutCreated = graph.forecast(after: created.map { .delete($0.object.key) })
 
-    goal.targets.removeAll { [controllerMade = goal.controllerMade] target in
+    goal.targets.removeAll { target in
       let key = target.object.key
       if target.reversal?.current == nil { return withoutAbsent.deletion(of: key) != nil }
-      return controllerMade.contains(key) && withoutCreated.deletion(of: key) != nil
+      return remade.contains(key) && withoutCreated.deletion(of: key) != nil
     }
   }
 

@@ -85,6 +85,49 @@ struct UndoTests {
     #expect(plan.lines == ["- namespace/shop"])
   }
 
+  /// Creates the ConfigMap `db`, for which a controller generates the ConfigMap `password`.
+  @discardableResult
+  private func createDatabase(
+    in namespace: ByteString, labels: ByteString = "{}", as user: ByteString
+  ) throws -> Value {
+    let database = try create(
+      "ConfigMap", "db, namespace: \(namespace), labels: \(labels)", as: user)
+    let owner = ControlledCluster.reference(to: database).with("controller", true)
+    _ = try store.cluster.create(
+      """
+      {apiVersion: v1, kind: ConfigMap, data: {k: \(database.string("metadata", "uid"))},
+       metadata: {name: password, namespace: \(namespace), labels: {app: a}, ownerReferences: [\(owner.jsonText)]}}
+      """)
+    return database
+  }
+
+  @Test("recovers a generated object in a new namespace that it cannot delete")
+  func generatedObjectInNewNamespace() async throws {
+    let start = store.revision
+    try create("Namespace", "shop", as: "ann")
+    try create("ConfigMap", "keep, namespace: shop", as: "bob")
+    let database = try createDatabase(in: "shop", as: "bob")
+    try store.act(as: "ann") { try $0.delete(database) }
+    try createDatabase(in: "shop", as: "ann")
+
+    var plan = try await store.plan(after: start, ann)
+    try await store.execute(&plan)
+    let password = database.with(path: ["metadata", "name"], "password")
+    #expect(try value(of: password) == database.string("metadata", "uid"), "\(plan.lines)")
+  }
+
+  @Test("reports a generated object whose earlier owner is not selected")
+  func generatedObjectOfUnselectedOwner() async throws {
+    let database = try createDatabase(in: "default", as: "bob")
+    let start = store.revision
+    try store.act(as: "ann") { try $0.delete(database) }
+    try createDatabase(in: "default", labels: "{app: a}", as: "ann")
+
+    var selection = WriteSelection()
+    selection.labels = try LabelSelector("app=a")
+    #expect(try await store.plan(after: start, selection).lines.contains("! configmap/password"))
+  }
+
   @Test(
     "writes one transaction, unless the store is too small for it",
     arguments: [nil, 128, 2] as [Int?])
