@@ -184,7 +184,8 @@ class Grammar:
         if roll < 0.01:
             return self.simple(self.random.choice(TYPES))
         if roll < 0.03:
-            return f"dyn({self.simple(self.random.choice(TYPES))})"
+            # Bytes are left to the template `dyn($A)`, because `dyn(b'') in [1]` also makes kube-apiserver panic.
+            return f"dyn({self.simple(self.random.choice(TYPES).replace('bytes', 'string'))})"
         if depth > 0 and roll < 0.7:
             return self.compound(kind, depth)
         return self.simple(kind)
