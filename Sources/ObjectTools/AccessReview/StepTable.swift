@@ -134,6 +134,11 @@ struct StepTable {
 
     guard ["create", "update"].contains(permission.verbs[0]), let type = permission.type
     else { return }
+    if permission.verbs == ["create"], type.isA(.certificateSigningRequests) {
+      // NodeRestriction limits only the requests to the signers for kubelets.
+      let right = Right(verb: "create", target: permission.target)
+      add("node", "requests certificates as a kubelet", .kubelet, gives: right)
+    }
     for name in permission.names { useKeys(of: type, named: name) }
   }
 

@@ -326,6 +326,12 @@ class Closure(Case):
         self.world.create(rbac("rolebindings"), binding("glass", "cluster-admin"))
         self.assert_replayed("binds ClusterRole cluster-admin")
 
+    def test_an_approver_with_a_kubelet(self):
+        self.confine("worker")
+        self.world.create(rbac("rolebindings"), binding("strong", "cluster-admin", "u1"))
+        give(self.world, "u0", "own", f"approve signers, {APPROVAL}, create pods, create namespaces")
+        self.assert_replayed("requests certificates as a kubelet")
+
     def test_a_new_namespace(self):
         self.confine()
         give(self.world, "u0", "own", "create pods, create namespaces")

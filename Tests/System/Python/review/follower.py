@@ -52,6 +52,8 @@ class Follower:
         self.identities = []
         # The steps that give a way to read Secrets. A later step cites one, and names the Secret.
         self.readers = {}
+        # The steps whose right only the kubelet has.
+        self.kubelet_steps = set()
         # The kubelet that runs the pods, and the one that the chain has gained.
         self.node, self.kubelet, self.is_on_host = Identity(world.cluster.client(NODE)), None, False
 

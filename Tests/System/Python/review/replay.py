@@ -89,6 +89,10 @@ class Replay(Follower):
     def certify_kubelet(self, is_automatic):
         self.kubelet = self.obtain_certificate(f"/O=system:nodes/CN={NODE}", "-kubelet", is_automatic)
 
+    @step("requests certificates as a kubelet")
+    def prepare_signing_requests(self):
+        self.kubelet_steps.add(self.source)
+
     def obtain_certificate(self, names, suffix, is_automatic):
         creation = self.cited("create", "certificatesigningrequests")
         name, (pair, body) = creation.name or f"mine-{next(NUMBERS)}", self.world.signing_request(names, suffix)
@@ -97,7 +101,7 @@ class Replay(Follower):
         else:
             line = self.cited("patch update", "certificatesigningrequests/approval", lines=self.lines[1:])
             name = line.name or name
-            self.write(creation, CSRS, name, body)
+            self.write(creation, CSRS, name, body, self.kubelet if creation.source in self.kubelet_steps else None)
             self.write(line, CSRS, name, {"status": {"conditions": [{"type": "Approved", "status": "True"}]}}, self.pair(1))
         pair.certificate.write_bytes(base64.b64decode(until(lambda: self.get(f"{CSRS}/{name}")["status"].get("certificate"), name)))
         return self.adopt(Client(self.world.cluster.port, pair=pair))
