@@ -131,6 +131,8 @@ struct StorageFaultTests {
   func killedLeader() async throws {
     let (storage, cluster) = try await start(3)
     try await fill(cluster)
+    // A segment with all these changes would have a second part too, and hang.
+    try await cluster.archive("step", "before")
     try await storage.inject("hang")
     try storage.addKey()
     try await waitUntil("the second part", seconds: ArchivingCluster.backupSeconds) {
