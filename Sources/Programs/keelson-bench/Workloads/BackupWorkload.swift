@@ -20,10 +20,16 @@ struct BackupWorkload: Workload {
       throw BenchError("it needs etcd and keelsonctl")
     }
     let peers = String(etcd.dropLast("etcd".count))
+    let minioPath = peers + "../minio/bin/minio"
+    let etcdutlPath = peers + "etcdutl"
+    for path in [minioPath, etcdutlPath] where unsafe access(path, X_OK) != 0 {
+      throw BenchError("\(path) is missing; without --etcd, it uses the programs of the tests")
+    }
+
     // Object storage is on other machines. Here it at least stays off the member's disk, and yields the processors.
     let bucket = "/dev/shm/keelson-bench-\(getpid())"
     defer { SystemFile.removeFolder(bucket) }
-    let minio = try startMinIO(peers + "../minio/bin/minio", in: bucket, port: bench.clusterPort)
+    let minio = try startMinIO(minioPath, in: bucket, port: bench.clusterPort)
     defer {
       kill(minio, SIGKILL)
       ChildProcesses.remove(minio)
@@ -96,7 +102,7 @@ struct BackupWorkload: Workload {
         folder + "/ours",
       ], in: folder)
     let theirs = try await seconds(
-      peers + "etcdutl",
+      etcdutlPath,
       ["snapshot", "restore", folder + "/snapshot.db", "--data-dir", folder + "/theirs"], in: folder
     )
     add("seconds to restore them and \(later) later changes, and etcdutl's", ours, theirs)
