@@ -1,5 +1,5 @@
 public enum Version {
-  public static let keelson = "0.4.0"
+  public static let keelson = "0.5.0"
   /// The version of the etcd v3 API that is served, as reported to version probes.
   public static let etcdAPI = "3.7.1"
   /// The etcd cluster version, which is `etcdAPI` with a patch level of 0.

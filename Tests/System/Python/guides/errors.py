@@ -21,7 +21,7 @@ def config_map(name: str, fields: str = "") -> str:
 # The steps run in order on one machine. A step with a message must fail with it, and the others must succeed.
 STEPS = [
     ("cannot connect to 127.0.0.1:2379: connection refused", "keelsonctl get key --dial-timeout 200ms"),
-    ("Unable to locate package", "apt-get install --simulate keelson_0.4.0-1_amd64.deb"),
+    ("Unable to locate package", "apt-get install --simulate keelson_0.5.0-1_amd64.deb"),
     ("no such file or directory", "kubectl keelson validate -f absent.yaml"),
     ("No such file or directory", "keelson open absent.db"),
     ("permission denied", f"install -m 600 /dev/null private.yaml\n{WITHOUT_ROOT} keelsonctl kube validate -f private.yaml"),
