@@ -253,6 +253,10 @@ extension FlagDefinition {
       "backup-key-file", .text, "", .backups,
       "File with the keys that encrypt the target's objects: one on each line, 32 bytes in base64. The first one writes."
     ),
+    works(
+      "allow-unencrypted-backups", .boolean, "false", .backups,
+      "Lets a new timeline start in --backup-target without --backup-key-file. Its readers then get all Secrets."
+    ),
     works("backup-interval", .duration, "6h", .backups, "Interval between full backups."),
     works(
       "backup-schedule", .text, "", .backups,
