@@ -1,4 +1,3 @@
-internal import Glibc
 internal import KeelsonDocuments
 internal import KeelsonEtcdAPI
 internal import KeelsonHTTPServer
@@ -150,7 +149,8 @@ struct RunningServer: Sendable {
       if settings.standalone == nil {
         try await peers.open(logger, metrics, isAlone: member.members.count == 1)
       }
-      try await running.listen(settings, transport)
+      try await ClientListeners(server: server, services: services, logger: logger)
+        .open(settings, transport)
       certificates.follow(logger, health)
       services.followMetrics()
       try backups.start(kubernetes)
@@ -188,57 +188,6 @@ struct RunningServer: Sendable {
     return running
   }
 
-  private func listen(
-    _ settings: ServerSettings, _ transport: TransportMetrics
-  ) async throws {
-    var settings = settings
-    if let automatic = settings.automaticTLS { settings.tls = try automatic.prepare() }
-    var configuration = ServerConfiguration()
-    configuration.http = services.pages
-    configuration.maxRequestBytes = settings.api.maxRequestBytes
-    configuration.maxConcurrentStreams = settings.maxConcurrentStreams
-    configuration.keepalive = settings.keepalive
-    configuration.httpIdleSeconds = settings.httpRequestSeconds
-    configuration.metrics = transport
-    configuration.logConnections(to: logger)
-    for point in ListenerGroup.all(settings.metricsURLs) {
-      try await listen(on: point, for: "metrics", kind: "metrics", configuration, settings)
-    }
-    configuration.maxBodyBytes = settings.api.maxGatewayBodyBytes
-    configuration.http = services.httpHandler
-    for point in ListenerGroup.all(settings.httpURLs) {
-      try await listen(
-        on: point, for: "HTTP client traffic", kind: "client-http", configuration, settings)
-    }
-    if !settings.httpURLs.isEmpty { configuration.http = nil }
-    configuration.calls = services.calls
-    for point in ListenerGroup.all(settings.clientURLs) {
-      try await listen(on: point, for: "client traffic", kind: "client", configuration, settings)
-    }
-  }
-
-  private func listen(
-    on point: ListenerGroup, for purpose: String, kind: String,
-    _ configuration: ServerConfiguration,
-    _ settings: ServerSettings
-  ) async throws {
-    var configuration = configuration
-    if point.isSecure {
-      configuration.tls = settings.tls
-      configuration.acceptsPlainText = point.isPlain
-      let files = TLSFileTimes(settings.tls)
-      configuration.tlsGeneration = { files.generation }
-      configuration.onTLSProblem = { [logger] problem in
-        logger.warning("a TLS connection with a client failed", metadata: ["error": "\(problem)"])
-      }
-    }
-    let address = try await point.bind(server, configuration, flag: "listen-\(kind)-urls")
-    for url in point.urls {
-      logger.info(
-        "serving \(purpose)", metadata: ["url": "\(url.text)", "address": "\(address)"])
-    }
-  }
-
   /// Shuts down gracefully. Acknowledged writes are in the log, and flushed ones are also in the engine.
   func stop() async {
     let problem = Problem(.shuttingDown, .information, "the member is shutting down", advice: "")
@@ -274,27 +223,5 @@ struct RunningServer: Sendable {
     case .warning: .warning
     case .error: .error
     }
-  }
-}
-
-/// Detects changes to certificate files, so that renewed certificates are reloaded without a restart.
-struct TLSFileTimes: Sendable {
-  private let paths: [String]
-
-  init(_ paths: [String]) { self.paths = paths }
-
-  init(_ tls: TLSConfiguration?) { self.init(tls?.files ?? []) }
-
-  var generation: Int {
-    var hash = 0
-    for path in paths {
-      var information = stat()
-      if unsafe stat(path, &information) == 0 {
-        hash =
-          hash &* 31 &+ information.st_mtim.tv_sec &* 1_000_003
-          &+ information.st_mtim.tv_nsec &+ Int(information.st_ino)
-      }
-    }
-    return hash
   }
 }

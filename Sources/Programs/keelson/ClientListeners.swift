@@ -1,0 +1,62 @@
+internal import KeelsonEtcdAPI
+internal import KeelsonHTTPServer
+internal import KeelsonHTTPTransport
+internal import Logging
+
+/// The listeners of the etcd API, and those for probes and metrics.
+struct ClientListeners {
+  let server: HTTPServer
+  let services: EtcdServices
+  let logger: Logger
+
+  func open(
+    _ settings: ServerSettings, _ transport: TransportMetrics
+  ) async throws {
+    var settings = settings
+    if let automatic = settings.automaticTLS { settings.tls = try automatic.prepare() }
+    var configuration = ServerConfiguration()
+    configuration.http = services.pages
+    configuration.maxRequestBytes = settings.api.maxRequestBytes
+    configuration.maxConcurrentStreams = settings.maxConcurrentStreams
+    configuration.keepalive = settings.keepalive
+    configuration.httpIdleSeconds = settings.httpRequestSeconds
+    configuration.metrics = transport
+    configuration.logConnections(to: logger)
+    for point in ListenerGroup.all(settings.metricsURLs) {
+      try await listen(on: point, for: "metrics", kind: "metrics", configuration, settings)
+    }
+    configuration.maxBodyBytes = settings.api.maxGatewayBodyBytes
+    configuration.http = services.httpHandler
+    for point in ListenerGroup.all(settings.httpURLs) {
+      try await listen(
+        on: point, for: "HTTP client traffic", kind: "client-http", configuration, settings)
+    }
+    if !settings.httpURLs.isEmpty { configuration.http = nil }
+    configuration.calls = services.calls
+    for point in ListenerGroup.all(settings.clientURLs) {
+      try await listen(on: point, for: "client traffic", kind: "client", configuration, settings)
+    }
+  }
+
+  private func listen(
+    on point: ListenerGroup, for purpose: String, kind: String,
+    _ configuration: ServerConfiguration,
+    _ settings: ServerSettings
+  ) async throws {
+    var configuration = configuration
+    if point.isSecure {
+      configuration.tls = settings.tls
+      configuration.acceptsPlainText = point.isPlain
+      let files = TLSFileTimes(settings.tls)
+      configuration.tlsGeneration = { files.generation }
+      configuration.onTLSProblem = { [logger] problem in
+        logger.warning("a TLS connection with a client failed", metadata: ["error": "\(problem)"])
+      }
+    }
+    let address = try await point.bind(server, configuration, flag: "listen-\(kind)-urls")
+    for url in point.urls {
+      logger.info(
+        "serving \(purpose)", metadata: ["url": "\(url.text)", "address": "\(address)"])
+    }
+  }
+}
