@@ -21,7 +21,8 @@ import readme  # noqa: E402
 
 # Unoptimised programs under an emulator are very slow.
 TIMEOUT_SECONDS = 300
-KUBERNETES = "--listen-kube-urls https://127.0.0.1:6443 --enable-proxying=false"
+KUBERNETES = ("--listen-kube-urls https://127.0.0.1:6443 --enable-proxying=false "
+              "--listen-client-urls http://127.0.0.1:2379 --allow-unauthenticated-etcd")
 
 
 class Failure(Exception):

@@ -115,6 +115,9 @@ struct Keelson {
   static func serve(
     _ settings: ServerSettings, _ logger: Logger, until signals: StopSignals
   ) {
+    if settings.isOnlyChecked {
+      SettingsCheck(settings: settings, logger: logger).run(until: signals)
+    }
     StandardError.stopBlocking()
     CrashGuard.beforeCrash { LogOutput.flushAll() }
     let settings = settings.with(debugLog: LogSetup.debugLog(of: logger))

@@ -102,9 +102,11 @@ struct RunningServer: Sendable {
     api.onSlowRequest = { slow in
       logger.warning("a request took long", metadata: slow.metadata)
     }
-    let exposure = EtcdPortExposure(settings, access: member.access, logger)
+    let exposure = EtcdPortExposure(settings, of: member)
     exposure.register(in: metrics)
-    api.onAccessChange = { exposure.update() }
+    let ports = OpenPorts(settings)
+    api.hasPortNeedingLogin = !ports.needingLogin.isEmpty
+    api.acceptsPeers = ports.closedToPeers.isEmpty
     let auditLog = settings.audit.map {
       AuditLog($0.policy, to: $0.file, isBlocking: $0.isBlocking, log: configuration.log)
     }
@@ -147,7 +149,7 @@ struct RunningServer: Sendable {
     do {
       try auditLog?.start()
       if settings.standalone == nil {
-        try await peers.open(logger, metrics, isAlone: member.members.count == 1)
+        try await peers.open(ports, logger, metrics, isAlone: member.members.count == 1)
       }
       try await ClientListeners(server: server, services: services, logger: logger)
         .open(settings, transport)
@@ -164,13 +166,12 @@ struct RunningServer: Sendable {
     }
     member.observeJoining { [weak member, weak recovery] hasJoined in
       guard let member, let recovery, hasJoined else { return }
+      // Only now is it known whether the cluster has enabled authentication.
+      do { try ports.checkClients(isAuthenticationEnabled: member.access.isEnabled) } catch {
+        fail("keelson: \(error)", code: 2)
+      }
       recovery.start()
       exposure.start()
-      if keyAuthorizer != nil, !member.access.isEnabled {
-        logger.warning(
-          "authentication is off: everybody who can reach a client port can become root",
-          metadata: ["flag": "--authorization-mode=registry", "try": "keelsonctl auth enable"])
-      }
       Task {
         await mirror?.start()
         await kubernetes.open(member, on: server) {

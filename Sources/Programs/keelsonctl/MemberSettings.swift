@@ -40,7 +40,9 @@ enum MemberSettings {
   static var variables: [String: String] { isAllowed.load(ordering: .relaxed) ? announced : [:] }
 
   /// The member's backup target. Reading it does not count as a use of the settings.
-  static var ownTarget: String? { stored["KEELSON_BACKUP_TARGET"] }
+  static var ownTarget: String? {
+    stored["KEELSON_BACKUP_TARGET"].flatMap { $0 == "none" ? nil : $0 }
+  }
 
   /// Whether the member encrypts its backups, even if this user cannot read the key.
   static var namesBackupKey: Bool { stored["KEELSON_BACKUP_KEY_FILE"]?.isEmpty == false }
@@ -56,11 +58,19 @@ enum MemberSettings {
 
   /// The variables that name files with secrets, which often only the member's account can read.
   private static let secretFiles = [
-    "KEELSON_ENCRYPTION_PROVIDER_CONFIG", "KEELSON_BACKUP_KEY_FILE", "AWS_SHARED_CREDENTIALS_FILE",
+    "KEELSON_ENCRYPTION_PROVIDER_CONFIG", "KEELSON_BACKUP_KEY_FILE",
   ]
 
   /// The first use says where the variables come from.
   private static let announced: [String: String] = {
+    // The settings of a service that has never run must not hide the member that the user has started.
+    let hasDefaultURLs =
+      !namesServer([], stored) && setting("LISTEN_CLIENT_URLS", in: stored) == nil
+    let isUnused = hasDefaultURLs && !exists(dataDirectory(in: stored) + "/member")
+    if isUnused, let socket = socketsNearby(Subprocess.environment).first(where: exists) {
+      return ["ETCDCTL_ENDPOINTS": "unix://" + socket]
+    }
+
     for file in files {
       let settings = "the member's settings in \(file.path)"
       Output.writeError(
@@ -69,7 +79,7 @@ enum MemberSettings {
     }
 
     // Most commands need none of these files, and the others say that a key is missing.
-    var variables = completed(stored)
+    var variables = isUnused ? stored : completed(stored)
     for name in secretFiles {
       guard let path = variables[name], unsafe access(path, R_OK) != 0, errno == EACCES else {
         continue
@@ -80,8 +90,28 @@ enum MemberSettings {
     return variables
   }()
 
+  /// The sockets of the members that a user's variables point to.
+  static func socketsNearby(_ environment: [String: String]) -> [String] {
+    let suffix = "/kube/admin.kubeconfig"
+    var directories = [setting("DATA_DIR", in: environment)].compactMap(\.self)
+    if let path = environment["KUBECONFIG"], path.hasSuffix(suffix), !path.contains(":") {
+      directories.append(String(path.dropLast(suffix.count)))
+    }
+    return directories.filter { !$0.isEmpty }.map(MemberSocket.path)
+  }
+
+  private static func exists(_ path: String) -> Bool { unsafe access(path, F_OK) == 0 }
+
+  private static func setting(_ name: String, in settings: [String: String]) -> String? {
+    settings["KEELSON_" + name] ?? settings["ETCD_" + name]
+  }
+
+  private static func dataDirectory(in settings: [String: String]) -> String {
+    setting("DATA_DIR", in: settings) ?? ClusterPlan.serviceData
+  }
+
   private static let files: [(path: String, variables: [String: String]?)] =
-    paths.filter { unsafe access($0, F_OK) == 0 }.map { ($0, EnvironmentFile.variables(at: $0)) }
+    paths.filter(exists).map { ($0, EnvironmentFile.variables(at: $0)) }
 
   private static var stored: [String: String] {
     files.reduce([:]) { $0.merging($1.variables ?? [:]) { $1 } }
@@ -89,12 +119,16 @@ enum MemberSettings {
 
   /// Adds how to reach the member, if the settings do not say so themselves.
   static func completed(_ settings: [String: String]) -> [String: String] {
-    func setting(_ name: String) -> String? {
-      settings["KEELSON_" + name] ?? settings["ETCD_" + name]
+    func setting(_ name: String) -> String? { Self.setting(name, in: settings) }
+    if namesServer([], settings) { return settings }
+
+    let listened = setting("LISTEN_CLIENT_URLS")?.split(separator: ",").map(String.init) ?? []
+    if listened.isEmpty {
+      guard setting("LISTEN_KUBE_URLS")?.isEmpty == false else { return settings }
+
+      let socket = MemberSocket.path(inDataDirectory: dataDirectory(in: settings))
+      return settings.merging(["ETCDCTL_ENDPOINTS": "unix://" + socket]) { $1 }
     }
-    guard !namesServer([], settings),
-      let listened = setting("LISTEN_CLIENT_URLS")?.split(separator: ",").map(String.init)
-    else { return settings }
 
     // Scripts see the default endpoint in the output, so it stays wherever it works.
     let local = listened.first { url in

@@ -24,8 +24,10 @@ public struct APIConfiguration: Sendable {
   /// The latency above which a unary request is reported to `onSlowRequest`.
   public var slowRequestNanoseconds: Int64 = 300_000_000
   public var onSlowRequest: @Sendable (SlowRequest) -> Void = { _ in }
-  /// Called on the replica thread after users or roles have changed, or authentication was switched on or off.
-  public var onAccessChange: @Sendable () -> Void = {}
+  /// Whether a port has no other protection than etcd's authentication, which then cannot be disabled.
+  package var hasPortNeedingLogin = false
+  /// Whether other members can connect. If not, none can be added.
+  package var acceptsPeers = true
   /// The audit log for calls. With nil, auditing has no cost.
   public var audit: (any CallAudit)?
   /// Nil if the listeners take no client certificates.
@@ -73,8 +75,7 @@ final class APIContext: Sendable {
     self.authenticator = authenticator
     let access = Authorizer(
       member: member, authenticator: authenticator, streams: streams, rules: rules,
-      revocations: configuration.revocations,
-      onChange: configuration.onAccessChange)
+      revocations: configuration.revocations)
     self.access = access
     auditing = configuration.audit.map {
       CallAuditing(

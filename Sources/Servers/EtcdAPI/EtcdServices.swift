@@ -14,9 +14,22 @@ public struct EtcdServices: Sendable {
   public let pages: any HTTPHandler
   /// The plain HTTP handler of the client ports: the JSON gateway, the status endpoints and the web page.
   public let httpHandler: any HTTPHandler
+  /// What a port serves that has no other protection than etcd's authentication.
+  package let handlersNeedingLogin: Handlers
   private let context: APIContext
   private let streams: OpenStreams
   private let sampler: HealthSampler
+
+  /// The gRPC methods and the plain HTTP handler of a port.
+  package struct Handlers: Sendable {
+    package let calls: CallRouter
+    package let http: any HTTPHandler
+
+    package init(calls: CallRouter, http: any HTTPHandler) {
+      self.calls = calls
+      self.http = http
+    }
+  }
 
   /// Creates the services of `member`, and registers their metrics and those of `transport` in `metrics`.
   /// - Parameter rules: RBAC rules that replace etcd's permissions for some keys.
@@ -46,6 +59,7 @@ public struct EtcdServices: Sendable {
     let services = Set(router.paths.map { String($0.dropFirst().prefix { $0 != "/" }) })
     HealthService(context: context, services: Set(services.map(ByteString.init))).register(
       in: &router)
+    PortGuards.restrictChanges(in: &router, configuration)
     let access = context.access
     for path in router.paths {
       guard case .demand(let demand) = MethodPermissions.of(path) else { continue }
@@ -74,11 +88,15 @@ public struct EtcdServices: Sendable {
     let pages = StatusPages(
       member: member, health: configuration.health, metrics: metrics, recentMetrics: recentMetrics)
     self.pages = pages
-    httpHandler = ClientHTTPHandler(
-      rules: configuration.access,
-      gateway: configuration.servesGateway
-        ? JSONGateway(context: context, calls: router, transport: transport) : nil,
-      pages: pages)
+    func handlers(_ calls: CallRouter) -> Handlers {
+      let gateway =
+        configuration.servesGateway
+        ? JSONGateway(context: context, calls: calls, transport: transport) : nil
+      let http = ClientHTTPHandler(rules: configuration.access, gateway: gateway, pages: pages)
+      return Handlers(calls: calls, http: http)
+    }
+    httpHandler = handlers(router).http
+    handlersNeedingLogin = handlers(PortGuards.needingLogin(router, access))
     transport.prepare(router.paths)
     ServerMetrics(member: member, transport: transport).register(in: metrics)
     context.meters.register(in: metrics)

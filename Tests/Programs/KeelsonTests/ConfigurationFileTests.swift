@@ -88,13 +88,13 @@ struct ConfigurationFileTests {
     let path = NSTemporaryDirectory() + "keelson-\(UUID().uuidString).yaml"
     defer { try? FileManager.default.removeItem(atPath: path) }
     try "name: file\nproxy: 'off'\n".write(toFile: path, atomically: true, encoding: .utf8)
-    let environment = ["ETCD_CORS": "none", "KEELSON_CONFIG_FILE": path]
+    let environment = ["ETCD_LOG_LEVEL": "debug", "KEELSON_CONFIG_FILE": path]
     let read = try FlagValues(
       ["--name", "flag", "--max-txn-ops=7"], environment: environment)
     #expect(read.text("name") == "file")
     #expect(read.number("max-txn-ops") == 128)
-    #expect(read.list("cors") == ["*"])
-    #expect(read.overriddenFlags == ["cors", "max-txn-ops", "name"])
+    #expect(read.text("log-level") == "info")
+    #expect(read.overriddenFlags == ["log-level", "max-txn-ops", "name"])
     #expect(read.notices.map(\.flag) == ["proxy"])
     #expect { try FlagValues(["--config-file", "/nowhere.yaml"], environment: [:]) } throws: {
       "\($0)" == "--config-file /nowhere.yaml: No such file or directory"

@@ -145,6 +145,7 @@ struct EtcdFlagTests {
     "initial-cluster": "it follows from the name and the peer URLs",
     "memory-mlock": "off, in words", "enable-grpc-gateway": "on, as etcd's program has it",
     "max-concurrent-streams": "memory is bounded", "snapshot-catchup-entries": "etcd's, in words",
+    "cors": "no web page may use the store", "host-whitelist": "DNS rebinding must not reach it",
   ]
 
   @Test("each flag of etcd is known, with its default")

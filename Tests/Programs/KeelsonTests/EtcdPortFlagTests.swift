@@ -1,5 +1,6 @@
 import KeelsonEtcdAPI
 import KeelsonHTTPTransport
+import KeelsonMember
 import KeelsonPrimitives
 import Testing
 
@@ -13,41 +14,79 @@ struct EtcdPortFlagTests {
     try ServerSettings(FlagValues(arguments, environment: [:]))
   }
 
-  @Test("with the Kubernetes API, only explicit flags allow other origins and hosts")
-  func webAccess() throws {
-    #expect(try Self.settings([]).api.access == AccessRules())
-    let flags = [Self.kubernetes, "--advertise-client-urls=http://store.example:2379"]
-    let strict = try Self.settings(flags).api.access
-    #expect(strict.isStrict && strict.origins.isEmpty)
-    #expect(strict.hosts.contains("store.example") && !strict.hosts.contains("*"))
+  @Test("only explicit flags allow other origins and hosts", arguments: [[], [kubernetes]])
+  func webAccess(mode: [String]) throws {
+    let flags = mode + ["--listen-client-urls=http://store.example:2379"]
+    let rules = try Self.settings(flags).api.access
+    #expect(rules.origins.isEmpty)
+    #expect(rules.hosts.contains("store.example") && !rules.hosts.contains("*"))
     let open = try Self.settings(flags + ["--cors=*", "--host-whitelist=*"]).api.access
     #expect(open.origins == ["*"] && open.hosts.contains("*"))
   }
 
-  @Test("a listener is open unless it requires a client certificate")
-  func openURLs() throws {
-    func open(_ flags: [String]) throws -> [String] {
-      EtcdPortExposure.openURLs(try Self.settings(flags)).map(\.text)
+  @Test("the Kubernetes API moves the etcd API to a socket, and closes the peer port")
+  func defaults() throws {
+    let settings = try Self.settings([Self.kubernetes, "--data-dir=/srv/./store/"])
+    #expect(settings.clientURLs.map(\.text) == ["unix:///srv/store/etcd.sock"])
+    #expect(settings.member.clientURLs == ["unix:///srv/store/etcd.sock"])
+    #expect(OpenPorts(settings).closedToPeers == settings.peers.listenURLs)
+
+    let etcd = try Self.settings([])
+    #expect(etcd.clientURLs.map(\.text) == ["http://localhost:2379"])
+    #expect(OpenPorts(etcd).needingLogin.isEmpty && OpenPorts(etcd).closedToPeers.isEmpty)
+
+    #expect(throws: FlagError.self) {
+      try Self.settings([Self.kubernetes, "--advertise-client-urls=http://127.0.0.1:2379"])
     }
-    let (plain, secure) = ("http://10.0.0.1:1", "https://10.0.0.1:2")
-    let tls = ["--listen-client-urls=\(secure)", "--cert-file=a", "--key-file=b"]
-    let mutual = tls + [Self.kubernetes, "--trusted-ca-file=c"]
-    let gateway = mutual + ["--listen-client-http-urls=\(plain)"]
-    #expect(try open(tls) == [])
-    #expect(try open(tls + [Self.kubernetes]) == [secure])
-    #expect(try open(mutual) == [])
-    #expect(try open(gateway) == [plain])
-    #expect(try open(gateway + ["--enable-grpc-gateway=false"]) == [])
+    let deep = try DefaultSocket(dataDirectory: "/" + String(repeating: "a", count: 100))
+    #expect(throws: FlagError.self) { try deep.checkPath() }
   }
 
-  @Test("only loopback addresses and Unix sockets are local")
-  func reach() {
-    for host in ["127.0.0.1", "127.8.0.1", "::1", "0:0::1", "localhost"] {
-      #expect(EtcdPortExposure.Reach(.tcp(host: host, port: 1)) == .loopback, "\(host)")
+  @Test("a TCP port needs a login unless it requires a client certificate")
+  func needingLogin() throws {
+    func urls(_ flags: [String]) throws -> [String] {
+      OpenPorts(try Self.settings(flags)).needingLogin.map(\.text)
     }
-    for host in ["0.0.0.0", "::", "10.0.0.127", "fd00::1", "127.example"] {
-      #expect(EtcdPortExposure.Reach(.tcp(host: host, port: 1)) == .network, "\(host)")
+    let (plain, secure) = ("http://10.0.0.1:1", "https://10.0.0.1:2")
+    let tls = ["--listen-client-urls=\(secure),unix://s", "--cert-file=a", "--key-file=b"]
+    let mutual = tls + [Self.kubernetes, "--trusted-ca-file=c"]
+    let gateway = mutual + ["--listen-client-http-urls=\(plain)"]
+    #expect(try urls(tls) == [])
+    #expect(try urls(tls + [Self.kubernetes]) == [secure])
+    #expect(try urls(mutual) == [])
+    #expect(try urls(gateway) == [plain])
+    #expect(try urls(gateway + ["--enable-grpc-gateway=false"]) == [])
+    #expect(try urls(gateway + ["--allow-unauthenticated-etcd"]) == [])
+  }
+
+  @Test("a member with peers needs a peer CA, or the flag")
+  func peers() throws {
+    func isRefused(_ flags: [String], isAlone: Bool = false) throws -> Bool {
+      let ports = OpenPorts(try Self.settings([Self.kubernetes] + flags))
+      return (try? ports.checkPeers(isAlone: isAlone)) == nil
     }
-    #expect(EtcdPortExposure.Reach(.unix(path: "a")) == .socket)
+    let secure = ["--listen-peer-urls=https://10.0.0.1:2"]
+    let pair = secure + ["--peer-cert-file=a", "--peer-key-file=b"]
+    #expect(try !isRefused([], isAlone: true))
+    #expect(try isRefused([]))
+    #expect(try isRefused(secure + ["--peer-auto-tls"]))
+    #expect(try isRefused(pair))
+    #expect(try !isRefused(pair + ["--peer-trusted-ca-file=c"]))
+    #expect(try !isRefused(["--allow-unauthenticated-etcd"]))
+  }
+
+  @Test("an open port is a warning on loopback, and an error elsewhere")
+  func reach() throws {
+    func isError(_ host: String) throws -> Bool {
+      let url = try ListenURL("http://\(host):1", flag: "listen-client-urls")
+      let problem = try #require(EtcdPortExposure.problem(clientURLs: [url], peerURLs: []))
+      return problem.level == .error
+    }
+    for host in ["127.0.0.1", "127.8.0.1", "[::1]", "[0:0::1]", "localhost"] {
+      #expect(try !isError(host), "\(host)")
+    }
+    for host in ["0.0.0.0", "[::]", "10.0.0.127", "[fd00::1]", "127.example"] {
+      #expect(try isError(host), "\(host)")
+    }
   }
 }

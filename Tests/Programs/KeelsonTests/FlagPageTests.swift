@@ -62,16 +62,28 @@ struct FlagPageTests {
     return lines.joined(separator: "\n")
   }
 
-  @Test("lists every flag with its type, default and help")
-  func matchesTable() throws {
-    let page = Self.page()
+  private func expect(_ text: String, in file: URL) throws {
     if ProcessInfo.processInfo.environment["KEELSON_REWRITE"] != nil {
-      try page.write(to: Self.file, atomically: true, encoding: .utf8)
+      try text.write(to: file, atomically: true, encoding: .utf8)
     }
-    let stored = try String(contentsOf: Self.file, encoding: .utf8)
+    let stored = try String(contentsOf: file, encoding: .utf8)
     let changes = Array(
-      page.components(separatedBy: "\n").difference(from: stored.components(separatedBy: "\n")))
-    #expect(
-      changes.isEmpty, "docs/reference/flags.md is out of date. KEELSON_REWRITE=1 regenerates it")
+      text.components(separatedBy: "\n").difference(from: stored.components(separatedBy: "\n")))
+    #expect(changes.isEmpty, "\(file.path) is out of date. KEELSON_REWRITE=1 regenerates it")
   }
+
+  @Test("lists every flag with its type, default and help")
+  func matchesTable() throws { try expect(Self.page(), in: Self.file) }
+
+  @Test("the chart knows the variables, so that it refuses a misspelt one before a pod does")
+  func chartVariables() throws {
+    let names = FlagDefinition.all.filter(\.isAccepted).map { $0.variables[0] + "\n" }
+    let file = Self.file.deletingLastPathComponent()
+      .appending(path: "../../charts/keelson/files/variables.txt").standardized
+    try expect(names.sorted().joined(), in: file)
+  }
+}
+
+extension FlagDefinition {
+  fileprivate var isAccepted: Bool { if case .refused = effect { false } else { true } }
 }

@@ -128,13 +128,17 @@ struct FlagTests {
         "needs --peer-trusted-ca-file"
       ),
       (
-        ["--peer-cert-file", "c", "--peer-key-file", "k", "--peer-cert-allowed-cn", "m"],
+        [
+          "--peer-cert-file", "c", "--peer-key-file", "k", "--peer-cert-allowed-cn", "m",
+          "--listen-peer-urls=https://h:1",
+        ],
         "need --peer-trusted-ca-file"
       ),
       (
         [
           "--peer-cert-file", "c", "--peer-key-file", "k", "--peer-trusted-ca-file", "a",
           "--peer-cert-allowed-cn", "m", "--peer-cert-allowed-hostname", "h",
+          "--listen-peer-urls=https://h:1",
         ], "exclude each other"
       ),
       (["--listen-client-urls", "127.0.0.1:2379"], "URL scheme must be http"),
@@ -188,7 +192,7 @@ struct FlagTests {
     }
   }
 
-  @Test("certificate flags cause a warning for each URL without TLS")
+  @Test("a URL without TLS beside one with TLS causes a warning")
   func plainText() throws {
     func lines(_ arguments: [String]) throws -> [String] {
       let values = try FlagValues(arguments, environment: [:])
@@ -200,12 +204,6 @@ struct FlagTests {
     #expect(
       mixed.count == 2 && mixed[0].hasPrefix("http://127.0.0.1:1 ")
         && mixed[1].hasPrefix("unix://s "))
-    for flags in [["--trusted-ca-file", "a"], pair] {
-      #expect(try lines(flags).count == 1)
-      #expect(try lines(flags)[0].contains(flags[0]))
-    }
-    let peers = try lines(["--peer-trusted-ca-file", "a"])
-    #expect(peers.count == 1 && peers[0].hasPrefix("http://localhost:2380 "))
     #expect(try lines([]).isEmpty)
     #expect(try lines(["--client-cert-auth=False", "--peer-client-cert-auth=0"]).isEmpty)
   }
@@ -403,7 +401,7 @@ struct FlagTests {
   func peerCertificates() throws {
     let own = [
       "--peer-cert-file", "c", "--peer-key-file", "k", "--peer-trusted-ca-file", "a",
-      "--peer-cert-allowed-cn", "m1, m2",
+      "--peer-cert-allowed-cn", "m1, m2", "--listen-peer-urls=https://h:1",
     ]
     let peers = try settings(own).peers
     #expect(peers.clientTLS?.certificateFile == "c")

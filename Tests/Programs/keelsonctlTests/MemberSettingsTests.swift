@@ -41,6 +41,18 @@ struct MemberSettingsTests {
     #expect(secure["ETCDCTL_CACERT"] == "/ca.crt")
   }
 
+  @Test("lead to the socket of a member with the Kubernetes API")
+  func socket() {
+    let service = ["KEELSON_LISTEN_KUBE_URLS": "https://127.0.0.1:6443"]
+    let endpoint = MemberSettings.completed(service)["ETCDCTL_ENDPOINTS"]
+    #expect(endpoint == "unix:///var/lib/keelson/etcd.sock")
+    #expect(MemberSettings.completed([:]) == [:])
+
+    let variables = ["KEELSON_DATA_DIR": "/a", "KUBECONFIG": "/b/kube/admin.kubeconfig"]
+    #expect(MemberSettings.socketsNearby(variables) == ["/a/etcd.sock", "/b/etcd.sock"])
+    #expect(MemberSettings.socketsNearby(["KUBECONFIG": "/b/kube/ann.kubeconfig"]) == [])
+  }
+
   @Test("yield to the user's variables, under either name")
   func precedence() {
     let stored = ["KEELSONCTL_CERT": "member", "KEELSONCTL_KEY": "member", "KEELSON_NAME": "m1"]

@@ -81,7 +81,7 @@ struct RecentMetricsTests {
   func origins(_ origin: String, _ host: String, _ isSecure: Bool, _ isAllowed: Bool) {
     var rules = AccessRules()
     rules.origins = ["https://console.example"]
-    rules.hosts = ["*", "listed.example"]
+    rules.hosts = ["listed.example"]
     let handler = ClientHTTPHandler(rules: rules, gateway: nil, pages: NoPages())
     let request = HTTPRequest(
       method: "POST", path: "/v3/kv/range",
@@ -91,7 +91,7 @@ struct RecentMetricsTests {
   }
 
   @Test(
-    "strict rules refuse unknown hosts and origins, except for probes and what is listed",
+    "the rules refuse unknown hosts and origins, except for probes and what is listed",
     arguments: [
       ("POST /v3/kv/put", "127.0.0.1:2379", nil, "", true),
       ("POST /v3/kv/put", "[fd00::1]:2379", nil, "", true),
@@ -111,7 +111,6 @@ struct RecentMetricsTests {
     ] as [(String, String, String?, String, Bool)])
   func strict(line: String, host: String, origin: String?, listed: String, isAllowed: Bool) {
     var rules = AccessRules()
-    rules.isStrict = true
     rules.origins = ["https://console.example"]
     rules.hosts = listed.isEmpty ? [] : [ByteString(listed)]
     let handler = ClientHTTPHandler(rules: rules, gateway: nil, pages: NoPages())

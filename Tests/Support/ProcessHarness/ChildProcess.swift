@@ -50,7 +50,10 @@ public final class ChildProcess: Sendable {
     sigfillset(&signals)
     posix_spawnattr_setsigdefault(&attributes, &signals)
     posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF))
-    let variables = Programs.environment.merging(environment) { $1 }
+    // The tests' own variables would stop a member, to which they look like misspelt flags.
+    let isTestScript = ([program] + arguments).contains { $0.hasSuffix(".py") }
+    let variables = Programs.environment.filter { isTestScript || !$0.key.hasPrefix("KEELSON_") }
+      .merging(environment) { $1 }
     var words = ([program] + arguments).map { strdup($0) } + [nil]
     var settings = variables.map { strdup("\($0.key)=\($0.value)") } + [nil]
     defer { for word in words + settings { free(word) } }

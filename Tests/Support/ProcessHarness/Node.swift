@@ -63,7 +63,9 @@ public final class Node: Sendable {
         "--listen-peer-urls", peerURL(scheme), "--initial-advertise-peer-urls", peerURL(scheme),
       ] + flags
     let child = try ChildProcess(
-      words[0], Array(words.dropFirst()), environment: environment, in: folder)
+      words[0], Array(words.dropFirst()),
+      environment: Programs.openMember.merging(environment) { $1 },
+      in: folder)
     oldLogs.withLock { $0 = earlier }
     current.withLock { $0 = child }
     return child

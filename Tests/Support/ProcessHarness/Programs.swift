@@ -12,6 +12,11 @@ public enum Programs {
     "KEELSONCTL_DIAL_TIMEOUT": "10s", "GOGC": "400", "GOMEMLIMIT": "768MiB",
   ]) { $1 }
 
+  /// The settings of a member whose test uses plain ports on loopback, and backups without a key.
+  public static let openMember = [
+    "KEELSON_ALLOW_UNAUTHENTICATED_ETCD": "true", "KEELSON_ALLOW_UNENCRYPTED_BACKUPS": "true",
+  ]
+
   /// Whether the peers are installed. If not, the tests that need them are disabled.
   public static let hasPeers = variables["KEELSON_PEERS"] != nil
 

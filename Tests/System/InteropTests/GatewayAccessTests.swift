@@ -42,9 +42,9 @@ struct GatewayAccessTests {
         let reply = try await Self.sendRequest(
           server, "/v3/kv/range", key, ["-H", "Host: \(host)"])
         #expect(reply.status == status, "\(host)")
-        #expect(
-          try await Self.sendRequest(server, "/health", nil, ["-H", "Host: \(host)"]).status
-            == status)
+        // Keelson answers probes under any name, because it checks hosts by default.
+        let probe = try await Self.sendRequest(server, "/health", nil, ["-H", "Host: \(host)"])
+        #expect(probe.status == (kind == .etcd ? status : 200))
       }
     }
   }

@@ -148,7 +148,10 @@ class Member:
         with self.log.open("ab") as log:
             self.log_offset = log.tell()
             command = [str(self.cluster.programs / "keelson"), *self.flags, *self.cluster.flags, *flags]
-            self.process = subprocess.Popen(command, stdout=log, stderr=log)
+            # The tests' own variables would stop a member. Its peers use plain ports on loopback.
+            environment = {name: value for name, value in os.environ.items() if not name.startswith("KEELSON_")}
+            environment["KEELSON_ALLOW_UNAUTHENTICATED_ETCD"] = "true"
+            self.process = subprocess.Popen(command, stdout=log, stderr=log, env=environment)
 
     def wait(self) -> None:
         def is_ready() -> bool:

@@ -29,7 +29,7 @@ struct KubernetesServer: Sendable {
         program, folder: own, port: port, group: group,
         arguments: program.arguments(folder: own + "/data", port: port) + [
           "--listen-kube-urls", "https://127.0.0.1:\(port + 2)",
-          "--client-ca-file", folder + "/ca.crt",
+          "--client-ca-file", folder + "/ca.crt", "--allow-unauthenticated-etcd",
         ])
     ]
   }

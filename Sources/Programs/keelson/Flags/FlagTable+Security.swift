@@ -12,6 +12,10 @@ extension FlagDefinition {
       "client-cert-auth", .boolean, "false", .security,
       "Requires a client certificate, and uses its common name (CN) as the user name."),
     works(
+      "allow-unauthenticated-etcd", .boolean, "false", .security,
+      "With --listen-kube-urls, serves the etcd API and peers on TCP ports that have no authentication."
+        + " Every client that reaches such a port can read all Secrets."),
+    works(
       "auth-token", .text, "simple", .security,
       "Type of the etcd API's auth tokens: simple, or jwt with options, such as"
         + " jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m."),
@@ -95,14 +99,12 @@ extension FlagDefinition {
     works(
       "bcrypt-cost", .number, "10", .security, "bcrypt cost for hashing passwords, from 4 to 31."),
     works(
-      "cors", .list, "*", .security,
-      "Comma-separated origins allowed for cross-origin requests (CORS). * allows all."
-        + " With --listen-kube-urls the default is none."),
+      "cors", .list, "", .security,
+      "Comma-separated origins allowed for cross-origin requests (CORS). * allows all."),
     works(
-      "host-whitelist", .list, "*", .security,
-      "Comma-separated host names allowed in the Host header of requests without TLS. * allows all."
-        + " With --listen-kube-urls the default is none besides IP addresses, localhost and the"
-        + " hosts of the member's own URLs."),
+      "host-whitelist", .list, "", .security,
+      "Comma-separated host names allowed in the Host header of requests without TLS, besides IP"
+        + " addresses, localhost and the hosts of the member's own URLs. * allows all."),
     works(
       "client-crl-file", .text, "", .security,
       "Certificate revocation lists (CRLs) for client certificates, PEM or DER, one per CA. A changed"

@@ -43,11 +43,13 @@ extension FlagDefinition {
     works(
       "config-file", .text, "", .member,
       "Path to a YAML or JSON configuration file whose keys are flag names. If set, all other"
-        + " flags and environment variables are ignored."),
+        + " flags and environment variables are ignored, and one that asks for another protection stops the start."
+    ),
     works("data-dir", .text, "", .member, "Path to the data directory. Default: NAME.etcd."),
     works(
       "listen-client-urls", .list, "http://localhost:2379", .member,
-      "Comma-separated URLs to listen on for client traffic: http, https, unix or unixs."),
+      "Comma-separated URLs to listen on for client traffic: http, https, unix or unixs."
+        + " With --listen-kube-urls, the default is the socket etcd.sock in the data directory."),
     works(
       "listen-client-http-urls", .list, "", .member,
       "URLs to listen on for HTTP client traffic (the JSON gateway and web pages). --listen-client-urls"
@@ -90,7 +92,7 @@ extension FlagDefinition {
       "Interval at which an unchanged --manifests-dir is applied again, to undo drift."),
     works(
       "advertise-client-urls", .list, "http://localhost:2379", .member,
-      "Client URLs of this member to advertise. Defaults to --listen-client-urls if that is set."),
+      "Client URLs of this member to advertise. Defaults to the URLs that it listens on."),
     works("max-request-bytes", .size, "1572864", .member, "Maximum size of a request."),
     works("max-txn-ops", .number, "128", .member, "Maximum number of operations in a transaction."),
     works(

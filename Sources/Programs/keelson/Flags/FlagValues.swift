@@ -20,7 +20,9 @@ struct FlagValues: Sendable {
   private(set) var wantsHelp = false
   private(set) var wantsAllFlags = false
   private(set) var wantsVersion = false
-  /// Sorted `ETCD_*` and `KEELSON_*` variables that match no flag, and may be misspelled.
+  /// Whether to check the settings instead of serving. Unlike a flag, this also applies beside a configuration file.
+  private(set) var wantsCheck = false
+  /// Sorted `ETCD_*` variables that match no flag.
   private(set) var unknownVariables: [String] = []
   /// Flags from the command line or the environment that are ignored because of a configuration file.
   private(set) var overriddenFlags: [String] = []
@@ -33,22 +35,32 @@ struct FlagValues: Sendable {
       let values = flag.variables.compactMap { unused.removeValue(forKey: $0) }
       if let value = values.first, !value.isEmpty { given[flag.name] = value }
     }
+    wantsCheck = unused.removeValue(forKey: "KEELSON_CHECK_SETTINGS").flatMap(Self.boolean) == true
     unknownVariables = unused.keys.sorted()
+      .filter { !IgnoredProtections.isServiceLink($0, in: environment) }
     var rest = try Self.withoutCommand(arguments)[...]
     while let argument = rest.popFirst() { try read(argument, &rest) }
     let translated = try APIServerSpellings.translated(
       spellings, besides: repeated, listeningAt: list("listen-kube-urls"))
     given.merge(translated) { $1 }
-    if let path = given["config-file"], !path.isEmpty, !wantsHelp, !wantsVersion {
-      let file = try ConfigurationFile(path: path)
-      overriddenFlags = given.keys.filter { $0 != "config-file" }.sorted()
-      given = ["config-file": path]
-      for (flag, value) in file.values { given[flag] = value }
-      fileNotices = file.notices
+    if !wantsHelp, !wantsVersion {
+      try IgnoredProtections.check(unknownVariables: unknownVariables)
+      if let path = given["config-file"], !path.isEmpty { try readConfigurationFile(path) }
     }
     for flag in FlagDefinition.all {
       if let value = given[flag.name] { try Self.check(value, of: flag) }
     }
+  }
+
+  private mutating func readConfigurationFile(_ path: String) throws(FlagError) {
+    let file = try ConfigurationFile(path: path)
+    let overridden = given.filter { $0.key != "config-file" }
+    given = ["config-file": path]
+    for (flag, value) in file.values { given[flag] = value }
+
+    try IgnoredProtections.check(overridden: overridden, by: given, at: path)
+    overriddenFlags = overridden.keys.sorted()
+    fileNotices = file.notices
   }
 
   /// Turns `help` and `version` into their flags. Any other first word was meant for keelsonctl.
@@ -78,6 +90,10 @@ struct FlagValues: Sendable {
     }
     if name == "version" {
       wantsVersion = true
+      return
+    }
+    if argument == "--check-settings" {
+      wantsCheck = true
       return
     }
     guard let flag = FlagDefinition.named(name) else {
@@ -139,14 +155,9 @@ struct FlagValues: Sendable {
       throw FlagError(
         description: "invalid value \"\(value)\" for --\(flag.name): \(expectation(flag.kind))")
     }
-    if case .refused(let reason) = flag.effect, !isDefault(value, of: flag) {
+    if case .refused(let reason) = flag.effect, !flag.means(value, flag.defaultValue) {
       throw FlagError(description: "--\(flag.name) is not supported: \(reason)")
     }
-  }
-
-  private static func isDefault(_ value: String, of flag: FlagDefinition) -> Bool {
-    if case .boolean = flag.kind { return boolean(value) == boolean(flag.defaultValue) }
-    return value == flag.defaultValue
   }
 
   private static func expectation(_ kind: FlagDefinition.Kind) -> String {
@@ -223,7 +234,7 @@ struct FlagValues: Sendable {
     fileNotices + RemovedAPIVersions.notices(for: list("runtime-config"))
       + FlagDefinition.all.compactMap { flag in
         guard case .ignored(let reason) = flag.effect, let value = given[flag.name],
-          !Self.isDefault(value, of: flag)
+          !flag.means(value, flag.defaultValue)
         else { return nil }
         return ("--\(flag.name)", reason)
       }

@@ -64,6 +64,10 @@ enum HelpText {
     }
     text += "Information:\n"
     text += row("--version", "Prints the version.")
+    text += row(
+      "--check-settings",
+      "Checks the other settings, and prints the etcd API's URLs instead of serving them."
+        + " KEELSON_CHECK_SETTINGS=true does the same.")
     text += row("--help", "Prints the common flags, with examples.")
     text += row("--help-all", "Prints all flags.")
     return text

@@ -22,6 +22,8 @@ struct ListenURL: Hashable, Sendable {
       }
   }
 
+  var isTCP: Bool { if case .tcp = address { true } else { false } }
+
   /// The host to put in a certificate; nil for a Unix socket or a wildcard address.
   var host: String? {
     guard case .tcp(let host, _) = address, !isWildcard else { return nil }

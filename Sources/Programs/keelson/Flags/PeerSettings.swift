@@ -45,8 +45,13 @@ struct PeerSettings: Sendable {
     if values.flag("peer-client-cert-auth"), authority.isEmpty, isSecure {
       throw FlagError(description: "--peer-client-cert-auth needs --peer-trusted-ca-file")
     }
-    try TLSFlags.checkUse(
-      of: "peer-client-cert-auth", on: listenURLs, values, at: "listen-peer-urls")
+    if !isSecure {
+      // Behind a proxy that terminates TLS, the other flags still apply to outgoing connections.
+      let dialed = values.list("initial-advertise-peer-urls") + values.list("initial-cluster")
+      let dialsWithTLS = dialed.contains { $0.range(of: "https://") != nil }
+      let flags = dialsWithTLS ? ["peer-client-cert-auth"] : TLSFlags.ofPeers
+      try TLSFlags.refuse(flags, values, at: "listen-peer-urls")
+    }
     if client != nil || !authority.isEmpty {
       clientTLS = .client(
         authorityFile: authority.isEmpty ? nil : authority, certificateFile: client?.certificate,

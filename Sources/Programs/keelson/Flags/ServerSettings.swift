@@ -31,6 +31,11 @@ struct ServerSettings: Sendable {
   var api = APIConfiguration()
   var authentication: AuthenticatorConfiguration
   var clientURLs: [ListenURL] = []
+  let defaultSocket: DefaultSocket
+  /// Whether the Kubernetes API is no reason to refuse ports without authentication.
+  let allowsUnauthenticatedEtcd: Bool
+  /// Whether to exit after checking the settings.
+  let isOnlyChecked: Bool
   /// URLs for HTTP without gRPC. If there are any, `clientURLs` serve only gRPC.
   var httpURLs: [ListenURL] = []
   var metricsURLs: [ListenURL] = []
@@ -73,12 +78,17 @@ struct ServerSettings: Sendable {
   /// Feature gates that were set but have no effect.
   private(set) var gateNotices: [(gate: String, reason: String)] = []
 
+  var usesDefaultSocket: Bool { clientURLs.contains(defaultSocket.url) }
+
   init(_ values: FlagValues) throws(FlagError) {
     let name = values.text("name")
     let directory = values.text("data-dir")
     member = MemberConfiguration(
       dataDirectory: directory.isEmpty ? "\(name).etcd" : directory)
     member.name = name
+    defaultSocket = try DefaultSocket(dataDirectory: member.dataDirectory)
+    allowsUnauthenticatedEtcd = values.flag("allow-unauthenticated-etcd")
+    isOnlyChecked = values.wantsCheck
     discovery = try DiscoveryFlags(values)
     authentication = try AuthenticationFlags.read(values)
     peers = try PeerSettings(values, dataDirectory: member.dataDirectory)
@@ -101,20 +111,14 @@ struct ServerSettings: Sendable {
     readWebAccess(values)
   }
 
-  /// Reads the web origins and hosts that may use the gateway. etcd allows all by default, but with the Kubernetes API
-  /// on, the default is none, because any web page could otherwise read the CA's key.
+  /// Reads the web origins and hosts that may use the gateway. Unlike in etcd, the default is none, because any web page
+  /// in a local browser could otherwise read and write the store.
   private mutating func readWebAccess(_ values: FlagValues) {
-    let isStrict = !kubernetesURLs.isEmpty
-    func allowed(_ flag: String) -> Set<String> {
-      isStrict && !values.isGiven(flag) ? [] : Set(values.list(flag))
-    }
-    api.access.isStrict = isStrict
-    api.access.origins = Set(allowed("cors").map(ByteString.init))
-    api.access.hosts = Set(allowed("host-whitelist").map(ByteString.init))
-    guard isStrict else { return }
     let urls =
       (clientURLs + httpURLs + kubernetesURLs).map(\.text) + member.clientURLs + member.peerURLs
-    api.access.hosts.formUnion(urls.compactMap { (try? MemberURL($0))?.host }.map(ByteString.init))
+    let ownHosts = urls.compactMap { (try? MemberURL($0))?.host }
+    api.access.origins = Set(values.list("cors").map(ByteString.init))
+    api.access.hosts = Set((values.list("host-whitelist") + ownHosts).map(ByteString.init))
   }
 
   private mutating func readCluster(_ values: FlagValues) throws(FlagError) {
@@ -276,9 +280,6 @@ struct ServerSettings: Sendable {
     }
     let streams = values.number("max-concurrent-streams")
     if streams > 0 { maxConcurrentStreams = UInt32(clamping: streams) }
-    for url in values.list("listen-client-urls") {
-      clientURLs.append(try ListenURL(url, flag: "listen-client-urls"))
-    }
     for url in values.list("listen-client-http-urls") {
       httpURLs.append(try ListenURL(url, flag: "listen-client-http-urls"))
     }
@@ -317,18 +318,14 @@ struct ServerSettings: Sendable {
       advertisedAddress = address.bits == 0 ? nil : String(address.text)
     }
     audit = try AuditFlags.read(values)
-    if clientURLs.isEmpty {
-      throw FlagError(description: "--listen-client-urls names no address")
-    }
-    // MemberList must not advertise the default URL when nothing listens there.
-    if values.isGiven("listen-client-urls"), !values.isGiven("advertise-client-urls") {
-      member.clientURLs = clientURLs.map(\.reachable)
-    }
+    try readClientURLs(values)
     let dataDirectory = member.dataDirectory
     let securesClients = (clientURLs + httpURLs + metricsURLs).contains { $0.isSecure }
     tls = try TLSFlags.read(values, isNeeded: securesClients)
-    try TLSFlags.checkUse(
-      of: "client-cert-auth", on: clientURLs + httpURLs, values, at: "listen-client-urls")
+    if !securesClients { try TLSFlags.refuse(TLSFlags.ofClients, values, at: "listen-client-urls") }
+    if !(clientURLs + httpURLs).contains(where: \.isSecure) {
+      try TLSFlags.refuse(["client-cert-auth"], values, at: "listen-client-urls")
+    }
     try TLSFlags.apply(values, to: &tlsOptions)
     if tls == nil, securesClients {
       automaticTLS = AutomaticTLS(
@@ -336,5 +333,29 @@ struct ServerSettings: Sendable {
         years: values.number("self-signed-cert-validity"),
         hosts: (clientURLs + httpURLs).compactMap(\.host), options: tlsOptions)
     }
+  }
+
+  private mutating func readClientURLs(_ values: FlagValues) throws(FlagError) {
+    let isGiven = values.isGiven("listen-client-urls")
+    let isAdvertised = values.isGiven("advertise-client-urls")
+    if !isGiven, !kubernetesURLs.isEmpty {
+      if isAdvertised {
+        throw FlagError(
+          description: "--advertise-client-urls needs --listen-client-urls, because with the"
+            + " Kubernetes API the default is a socket: set both, or neither")
+      }
+      clientURLs = [defaultSocket.url]
+      member.clientURLs = [defaultSocket.url.text]
+      return
+    }
+
+    for url in values.list("listen-client-urls") {
+      clientURLs.append(try ListenURL(url, flag: "listen-client-urls"))
+    }
+    if clientURLs.isEmpty {
+      throw FlagError(description: "--listen-client-urls names no address")
+    }
+    // MemberList must not advertise the default URL when nothing listens there.
+    if isGiven, !isAdvertised { member.clientURLs = clientURLs.map(\.reachable) }
   }
 }

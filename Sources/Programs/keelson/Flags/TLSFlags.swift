@@ -2,6 +2,16 @@ internal import KeelsonHTTPTransport
 
 /// Parses the TLS flags of the client port.
 enum TLSFlags {
+  /// The flags that apply only to the TLS connections of clients, and those for peers.
+  static let ofClients = [
+    "client-cert-auth", "cert-file", "auto-tls", "trusted-ca-file", "client-crl-file",
+    "client-cert-allowed-hostname",
+  ]
+  static let ofPeers = [
+    "peer-client-cert-auth", "peer-cert-file", "peer-auto-tls", "peer-trusted-ca-file",
+    "peer-client-cert-file", "peer-crl-file", "peer-cert-allowed-cn", "peer-cert-allowed-hostname",
+  ]
+
   /// Returns the client port's TLS configuration; nil if no certificate file is set.
   /// - Parameter isNeeded: whether any listener uses TLS.
   static func read(_ values: FlagValues, isNeeded: Bool) throws(FlagError) -> TLSConfiguration? {
@@ -54,15 +64,14 @@ enum TLSFlags {
     return isBoolean ? values.flag(flag) : !values.text(flag).isEmpty
   }
 
-  /// Throws if `flag` requires client certificates but no listener uses TLS.
-  static func checkUse(
-    of flag: String, on urls: [ListenURL], _ values: FlagValues, at addresses: String
+  /// Throws if one of `flags` is set. Call this when the flag `addresses` has no URL with TLS.
+  static func refuse(
+    _ flags: [String], _ values: FlagValues, at addresses: String
   ) throws(FlagError) {
-    guard isEnabled(values, flag), !urls.contains(where: \.isSecure) else { return }
+    guard let flag = flags.first(where: { isEnabled(values, $0) }) else { return }
     throw FlagError(
-      description:
-        "--\(flag) cannot be enforced: --\(addresses) has no https URL, and certificates require TLS"
-    )
+      description: "--\(flag) cannot be enforced: --\(addresses) has no https URL, and certificates"
+        + " require TLS. Use https there, or remove --\(flag)")
   }
 
   /// Applies the flags for TLS versions and cipher suites.

@@ -5,8 +5,9 @@ internal import KeelsonHTTPTransport
 /// Warnings about the TLS configuration, which are logged once at startup.
 enum TLSWarnings {
   static func lines(for settings: ServerSettings, _ values: FlagValues) -> [String] {
-    var lines = plainText(settings.clientURLs + settings.httpURLs, beside: clientFlags, values)
-    lines += plainText(settings.peers.listenURLs, beside: peerFlags, values)
+    let clientURLs = settings.clientURLs + settings.httpURLs
+    var lines = plainText(clientURLs, beside: TLSFlags.ofClients, values)
+    lines += plainText(settings.peers.listenURLs, beside: TLSFlags.ofPeers, values)
     if sharesCAWithClients(settings) {
       lines.append(
         "clients and members have certificates from the same CA: a client whose certificate"
@@ -25,16 +26,7 @@ enum TLSWarnings {
     return overlap(clients, members)
   }
 
-  private static let clientFlags = [
-    "cert-file", "auto-tls", "client-cert-auth", "trusted-ca-file", "client-crl-file",
-    "client-cert-allowed-hostname",
-  ]
-  private static let peerFlags = [
-    "peer-cert-file", "peer-auto-tls", "peer-client-cert-auth", "peer-trusted-ca-file",
-    "peer-crl-file", "peer-cert-allowed-cn", "peer-cert-allowed-hostname",
-  ]
-
-  /// Warns about plaintext listeners when TLS flags are set.
+  /// Warns about plaintext listeners beside those with TLS.
   private static func plainText(
     _ urls: [ListenURL], beside flags: [String], _ values: FlagValues
   ) -> [String] {

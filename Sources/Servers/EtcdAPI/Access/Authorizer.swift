@@ -27,8 +27,7 @@ final class Authorizer: Sendable {
 
   init(
     member: Member, authenticator: Authenticator, streams: OpenStreams,
-    rules: (any KeyAuthorizerSource)?, revocations: (any CertificateRevocations)?,
-    onChange: @escaping @Sendable () -> Void
+    rules: (any KeyAuthorizerSource)?, revocations: (any CertificateRevocations)?
   ) {
     self.member = member
     self.rules = rules
@@ -50,7 +49,6 @@ final class Authorizer: Sendable {
         // invalidation.
         invalidatedTokens.note(void)
         streams.accessChanged()
-        onChange()
       }
     }
   }

@@ -5,22 +5,19 @@ public import KeelsonPrimitives
 /// The allowed origins and host names of a listener (`--cors`, `--host-whitelist`).
 public struct AccessRules: Sendable, Hashable {
   /// The allowed CORS origins. `*` allows all.
-  public var origins: Set<ByteString> = ["*"]
-  /// The allowed host names of requests without TLS. `*` allows all.
-  public var hosts: Set<ByteString> = ["*"]
-  /// Whether to reject every request from a disallowed origin, and allow only `localhost`, IP literals and `hosts`,
-  /// against DNS rebinding. Set when the store holds the Kubernetes API's credentials.
-  public var isStrict = false
+  public var origins: Set<ByteString> = []
+  /// The allowed host names of requests without TLS, besides `localhost` and IP literals, which DNS rebinding cannot
+  /// produce. `*` allows all.
+  public var hosts: Set<ByteString> = []
 
-  /// Creates rules that allow every origin and host, which is etcd's default.
+  /// Creates rules that allow no other origin and no host name.
   public init() {}
 
   func allows(origin: ByteString) -> Bool { origins.contains("*") || origins.contains(origin) }
 
   func allows(host: ByteString) -> Bool {
-    if hosts.contains("*") || hosts.contains(host) { return true }
-    guard isStrict else { return hosts.isEmpty }
-    return Self.needsNoDNS(host) || hosts.contains { $0.lowercased() == host.lowercased() }
+    hosts.contains("*") || Self.needsNoDNS(host)
+      || hosts.contains { $0.lowercased() == host.lowercased() }
   }
 
   /// Whether a host is `localhost` or an IP literal. Browsers read a host of digits and dots as an IPv4 address.
@@ -59,7 +56,7 @@ struct ClientHTTPHandler: HTTPHandler {
   /// Returns the request's host name if it is not allowed, and otherwise nil.
   func refusedHost(of request: HTTPRequest) -> ByteString? {
     // Exempt the status endpoints: probes and scrapers use arbitrary host names, and the responses contain no keys.
-    let isExempt = request.peer.isSecure || rules.isStrict && StatusPages.isPage(request.path)
+    let isExempt = request.peer.isSecure || StatusPages.isPage(request.path)
     let host = Self.hostName(of: request)
     return isExempt || rules.allows(host: host) ? nil : host
   }
@@ -79,8 +76,7 @@ struct ClientHTTPHandler: HTTPHandler {
   /// CORS headers alone are not enough: browsers send form and plain-text requests from any page without a preflight,
   /// and only hide the response.
   func forbiddenOrigin(of request: HTTPRequest) -> ByteString? {
-    if !rules.isStrict, ["GET", "HEAD", "OPTIONS"].contains(request.method) { return nil }
-    return request.headers.all(named: "origin").first {
+    request.headers.all(named: "origin").first {
       !rules.allows(origin: $0) && !isOwn(origin: $0, request)
     }
   }
@@ -92,10 +88,7 @@ struct ClientHTTPHandler: HTTPHandler {
   private func isOwn(origin: ByteString, _ request: HTTPRequest) -> Bool {
     let scheme: ByteString = request.peer.isSecure ? "https://" : "http://"
     guard origin == scheme + Self.authority(of: request) else { return false }
-    let host = Self.hostName(of: request)
-    if request.peer.isSecure || AccessRules.needsNoDNS(host) { return true }
-    // Unless the rules are strict, `*` is only the default, so the host must be listed explicitly.
-    return rules.isStrict ? rules.allows(host: host) : rules.hosts.contains(host)
+    return request.peer.isSecure || rules.allows(host: Self.hostName(of: request))
   }
 
   private func refuse(origin: ByteString, _ responder: HTTPResponder) {

@@ -76,8 +76,10 @@ struct EtcdPortTests {
     func expect(gauge: Int, warnings: Int) async throws {
       let name = "keelson_etcd_port_unauthenticated"
       for (path, text) in [("metrics", "\n\(name) "), ("metrics/recent", "\(name)\":")] {
-        let page = try await run("/usr/bin/curl", ["-s", "--noproxy", "*", "\(url)/\(path)"])
-        #expect(page.output.contains("\(text)\(gauge)"), "\(path)")
+        try await waitUntil("\(gauge) in /\(path)") {
+          let page = try await run("/usr/bin/curl", ["-s", "--noproxy", "*", "\(url)/\(path)"])
+          return page.output.contains("\(text)\(gauge)")
+        }
       }
       let isLogged = try await server.process?.wait(seconds: 30) {
         ($0.output + $0.errors).ranges(of: "no authentication: every client").count == warnings

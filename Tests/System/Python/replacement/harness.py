@@ -29,6 +29,8 @@ MAPS = "/api/v1/namespaces/default/configmaps"
 PODS = "/api/v1/namespaces/default/pods"
 SERVICES = "/api/v1/namespaces/default/services"
 CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+# For a member whose test uses plain ports on loopback, and backups without a key.
+OPEN_MEMBER = {"KEELSON_ALLOW_UNAUTHENTICATED_ETCD": "true", "KEELSON_ALLOW_UNENCRYPTED_BACKUPS": "true"}
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
 
 Found = TypeVar("Found")
@@ -48,10 +50,15 @@ def until(condition: Callable[[], Found | None], what: str, interval: float = 0.
     raise AssertionError(f"timed out waiting for {what}")
 
 
+def inherited() -> dict[str, str]:
+    """Returns the environment without the tests' own variables, which would stop a member."""
+    return {name: value for name, value in os.environ.items() if not name.startswith("KEELSON_")}
+
+
 def run(*words: Word, environment: Mapping[str, str] | None = None, stdin: str = "") -> subprocess.CompletedProcess[str]:
     return subprocess.run(
         words, input=stdin, capture_output=True, text=True, timeout=TIMEOUT_SECONDS, check=False,
-        env={**os.environ, **(environment or {})})
+        env={**inherited(), **(environment or {})})
 
 
 def must_run(*words: Word, environment: Mapping[str, str] | None = None) -> str:
@@ -148,7 +155,7 @@ class Process:
     def __init__(self, log: Path, words: Sequence[Word], environment: Mapping[str, str] | None = None) -> None:
         self.log, self.may_crash = log, False
         with log.open("w") as output:
-            self.child = subprocess.Popen(words, stdout=output, stderr=output, env={**os.environ, **(environment or {})})
+            self.child = subprocess.Popen(words, stdout=output, stderr=output, env={**inherited(), **(environment or {})})
 
     def wait_until(self, condition: Callable[[], object], interval: float = 0.05) -> None:
         until(lambda: self.child.poll() is not None or condition(), f"{self.child.args!r}", interval)
@@ -204,7 +211,7 @@ class Member(Client):
             f"--listen-peer-urls={self.peer}", f"--listen-kube-urls=https://{host}:{self.port}", *flags]
 
     def launch(self, *flags: str) -> None:
-        self.process = self.case.start(*self.wrapper, PROGRAMS / "keelson", *self.flags, *flags)
+        self.process = self.case.start(*self.wrapper, PROGRAMS / "keelson", *self.flags, *flags, environment=OPEN_MEMBER)
 
     def wait(self) -> None:
         self.process.wait_until(lambda: "ready to serve client requests" in self.process.log.read_text())

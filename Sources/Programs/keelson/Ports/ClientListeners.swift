@@ -26,16 +26,26 @@ struct ClientListeners {
       try await listen(on: point, for: "metrics", kind: "metrics", configuration, settings)
     }
     configuration.maxBodyBytes = settings.api.maxGatewayBodyBytes
-    configuration.http = services.httpHandler
+    let needingLogin = OpenPorts(settings).needingLogin
+    func handlers(of point: ListenerGroup) -> EtcdServices.Handlers {
+      point.urls.contains(where: needingLogin.contains)
+        ? services.handlersNeedingLogin
+        : EtcdServices.Handlers(calls: services.calls, http: services.httpHandler)
+    }
     for point in ListenerGroup.all(settings.httpURLs) {
+      configuration.http = handlers(of: point).http
       try await listen(
         on: point, for: "HTTP client traffic", kind: "client-http", configuration, settings)
     }
-    if !settings.httpURLs.isEmpty { configuration.http = nil }
-    configuration.calls = services.calls
+
+    settings.defaultSocket.remove()
+    if settings.usesDefaultSocket { try settings.defaultSocket.checkPath() }
     for point in ListenerGroup.all(settings.clientURLs) {
+      configuration.http = settings.httpURLs.isEmpty ? handlers(of: point).http : nil
+      configuration.calls = handlers(of: point).calls
       try await listen(on: point, for: "client traffic", kind: "client", configuration, settings)
     }
+    if settings.usesDefaultSocket { settings.defaultSocket.makePrivate() }
   }
 
   private func listen(

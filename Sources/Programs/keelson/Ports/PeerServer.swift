@@ -39,11 +39,15 @@ final class PeerServer: Sendable {
 
   /// Opens the peer listeners.
   /// - Parameter isAlone: whether this is the only member. If so, failing to bind the default address is not an error.
-  func open(_ logger: Logger, _ metrics: MetricRegistry, isAlone: Bool) async throws {
+  func open(_ ports: OpenPorts, _ logger: Logger, _ metrics: MetricRegistry, isAlone: Bool)
+    async throws
+  {
+    try ports.checkPeers(isAlone: isAlone)
     guard let transport = transport.withLock({ $0 }) else { return }
     transport.register(in: metrics)
     let tls = try settings.automaticTLS?.prepare() ?? settings.serverTLS
-    for point in ListenerGroup.all(settings.listenURLs) {
+    let urls = settings.listenURLs.filter { !ports.closedToPeers.contains($0) }
+    for point in ListenerGroup.all(urls) {
       var configuration = transport.serverConfiguration
       // Reserve fewer descriptors than the client listeners do, so that peers can still connect when clients are
       // rejected.
