@@ -6,8 +6,10 @@ backup:
   target: ""
   # Secret with environment variables such as AWS_ACCESS_KEY_ID. Not needed with a web identity or a role of the node.
   credentialsSecret: ""
-  # Secret with the encryption keys in its entry "keys". Keep a copy outside the cluster.
+  # Secret with the encryption keys in its entry "keys". Required. Keep a copy outside the cluster.
   keySecret: ""
+  # Permits a target without backup.keySecret. Its readers then get all Secrets.
+  allowUnencrypted: false
 
 source:
   # $(HOST_IP) is the address of the pod's node. For IPv6, write https://[$(HOST_IP)]:2379.

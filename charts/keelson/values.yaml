@@ -112,14 +112,17 @@ pruneManifests: false
 # Removes the fields that people have added to the objects of manifests.
 removeManifestDrift: false
 
-# Set target to turn backups on.
+# Without a target, each member keeps a week of backups in its own volume, which are lost with it.
 backup:
-  # Where the leader archives full backups and all changes: s3://BUCKET/PREFIX, with options such as ?endpoint=URL&region=NAME.
+  # Where the leader archives full backups and all changes: s3://BUCKET/PREFIX, with options such as ?endpoint=URL&region=NAME, or
+  # file:///PATH with backup.existingClaim. none: no backups, not even in the members' volumes.
   target: ""
   # Secret with environment variables such as AWS_ACCESS_KEY_ID. Not needed with a web identity or a role of the pod or node.
   credentialsSecret: ""
-  # Secret with the encryption keys in its entry "keys". Keep a copy outside the cluster.
+  # Secret with the encryption keys in its entry "keys". Required with a target. Keep a copy outside the cluster.
   keySecret: ""
+  # Permits a target without backup.keySecret. Its readers then get all Secrets.
+  allowUnencrypted: false
   # Cron schedule for full backups to the target, instead of the interval.
   schedule: ""
   # Time zone of the schedule. Empty: UTC.
@@ -130,11 +133,7 @@ backup:
   interval: 6h
   # How many backups to keep, or for how long, such as 336h. "0" keeps all.
   retention: "28"
-  # Only without object storage: each member regularly saves a snapshot file. This lacks the changes since the last file, and is not
-  # encrypted. A target does not need this value.
-  enabled: false
-  # Volume claim for the snapshot files. Empty: the directory backups in the member's own volume. Then a lost volume also loses the
-  # snapshots.
+  # Volume claim that all members mount at the path of a file:// target.
   existingClaim: ""
 # Members that bootstrap a new cluster (see cluster.state) restore it from a backup target, or from a snapshot.
 restore:
@@ -157,6 +156,10 @@ extraArgs: []
 extraEnv: []
 # ConfigMaps and Secrets as environment variables.
 extraEnvFrom: []
+
+# With kube.enabled, permits an etcd or peer port that asks for no certificate. Unless the etcd API requires a login, every pod that
+# reaches such a port can read all Secrets.
+allowUnauthenticatedEtcd: false
 
 # The etcd API.
 tls:

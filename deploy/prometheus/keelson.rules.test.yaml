@@ -21,11 +21,6 @@ tests:
       - {series: 'etcd_debugging_mvcc_slow_watcher_total{job="keelson", instance="a"}', values: '0x300'}
       - {series: 'process_open_fds{job="keelson", instance="a"}', values: '100x300'}
       - {series: 'process_max_fds{job="keelson", instance="a"}', values: '1000x300'}
-      - {series: 'keelson_backup_interval_seconds{job="keelson", instance="a"}', values: '7200x300'}
-      - {series: 'keelson_backup_last_success_timestamp_seconds{job="keelson", instance="a"}', values: '0x119 7200x119 14400x60'}
-      - {series: 'keelson_backup_failures_total{job="keelson", instance="a"}', values: '1x300'}
-      - {series: 'keelson_backup_interval_seconds{job="keelson", instance="c"}', values: '0x300'}
-      - {series: 'keelson_backup_last_success_timestamp_seconds{job="keelson", instance="c"}', values: '0x300'}
       - {series: 'keelson_archive_enabled{job="keelson", instance="a"}', values: '1x300'}
       - {series: 'keelson_archive_enabled{job="keelson", instance="c"}', values: '1x300'}
       - {series: 'keelson_archive_active{job="keelson", instance="a"}', values: '1x300'}
@@ -40,10 +35,6 @@ tests:
       - {series: 'keelson_archive_retention_blocked{job="keelson", instance="a"}', values: '0x300'}
       - {series: 'keelson_certificate_end_timestamp_seconds{job="keelson", instance="a", certificate="server"}', values: '3456000x300'}
       - {series: 'keelson_etcd_port_unauthenticated{job="keelson", instance="a"}', values: '0x300'}
-      - {series: 'node_systemd_unit_state{instance="b", name="keelson-backup.service", state="failed"}', values: '0x300'}
-      - {series: 'node_systemd_unit_state{instance="b", name="keelson-backup.service", state="inactive"}', values: '1x300'}
-      - {series: 'node_systemd_unit_state{instance="b", name="other.service", state="failed"}', values: '1x300'}
-      - {series: 'node_systemd_timer_last_trigger_seconds{instance="b", name="keelson-backup.timer"}', values: '-28800x300'}
       - {series: 'up{job="node", instance="b"}', values: '0x300'}
     promql_expr_test:
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 4h, exp_samples: []}
@@ -67,9 +58,6 @@ tests:
       - {series: 'etcd_debugging_mvcc_slow_watcher_total{job="keelson", instance="a"}', values: '3x300'}
       - {series: 'process_open_fds{job="keelson", instance="a"}', values: '900x300'}
       - {series: 'process_max_fds{job="keelson", instance="a"}', values: '1000x300'}
-      - {series: 'keelson_backup_interval_seconds{job="keelson", instance="a"}', values: '3600x300'}
-      - {series: 'keelson_backup_last_success_timestamp_seconds{job="keelson", instance="a"}', values: '0x300'}
-      - {series: 'keelson_backup_failures_total{job="keelson", instance="a"}', values: '0+1x300'}
       - {series: 'keelson_archive_enabled{job="keelson", instance="a"}', values: '1x300'}
       - {series: 'keelson_archive_active{job="keelson", instance="a"}', values: '0x300'}
       - {series: 'keelson_archive_restorable_age_seconds{job="keelson", instance="a"}', values: '0+60x300'}
@@ -82,8 +70,6 @@ tests:
       - {series: 'keelson_archive_retention_blocked{job="keelson", instance="a"}', values: '1x300'}
       - {series: 'keelson_certificate_end_timestamp_seconds{job="keelson", instance="a", certificate="server"}', values: '864000x300'}
       - {series: 'keelson_etcd_port_unauthenticated{job="keelson", instance="a"}', values: '1x300'}
-      - {series: 'node_systemd_unit_state{instance="b", name="keelson-backup.service", state="failed"}', values: '1x300'}
-      - {series: 'node_systemd_timer_last_trigger_seconds{instance="b", name="keelson-backup.timer"}', values: '-36000x300'}
     promql_expr_test:
       - expr: sort(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 4h
@@ -108,10 +94,6 @@ tests:
           - {labels: '{alertname="KeelsonFullBackupIsOverdue"}', value: 1}
           - {labels: '{alertname="KeelsonRestoreDrillFailed"}', value: 1}
           - {labels: '{alertname="KeelsonBackupRetentionIsBlocked"}', value: 1}
-          - {labels: '{alertname="KeelsonBackupFails"}', value: 1}
-          - {labels: '{alertname="KeelsonBackupIsOld"}', value: 1}
-          - {labels: '{alertname="KeelsonBackupTimerFails"}', value: 1}
-          - {labels: '{alertname="KeelsonBackupTimerIsLate"}', value: 1}
           - {labels: '{alertname="KeelsonEtcdPortUnauthenticated"}', value: 1}
           - {labels: '{alertname="KeelsonCertificateEnds"}', value: 1}
   - name: problems and the Kubernetes API. Each instance has one fault, except "well"

@@ -29,7 +29,7 @@ struct ChartMembersTests {
 
   @Test("the pod template does not depend on the member count, so scaling restarts no pod")
   func scaling() async throws {
-    let base = #""peer": {"tls": {"enabled": true, "auto": true}}"#
+    let base = #""peer": {"tls": {"enabled": true, "secretName": "peers"}}"#
     let charts = try await Chart.render(
       values: [1, 3, 5].map { #"{"replicaCount": \#($0), \#(base)}"# })
     let templates = charts.map { $0["statefulset.yaml"]["spec"]["template"] }
@@ -106,7 +106,7 @@ struct ChartMembersTests {
     let own = try await Chart.rendering("everything").pod
     #expect(own["affinity"].keys == ["nodeAffinity", "podAntiAffinity"])
     let backups = cluster.member["volumeMounts"].named("backups")
-    #expect(backups["subPathExpr"] == "$(POD_NAME)")
+    #expect(backups["mountPath"] == "/backups")
   }
 
   @Test(

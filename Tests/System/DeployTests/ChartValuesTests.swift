@@ -69,6 +69,21 @@ struct ChartValuesTests {
       #"{"service": {"port": 6443, "includeKube": true}}"#,
       "service.port and kube.port are both 6443"
     ),
+    (
+      #"{"backup": {"enabled": true}}"#, "backup.enabled was removed, and backup.target replaces it"
+    ),
+    (#"{"backup": {"existingClaim": "a"}}"#, "backup.existingClaim needs backup.target=file"),
+    (#"{"backup": {"target": "s3://a/b"}}"#, "backup.target needs backup.keySecret"),
+    (#"{"extraEnv": [{"name": "KEELSON_BACKUP_KEY"}]}"#, "KEELSON_BACKUP_KEY, which belongs to no"),
+    (#"{"tls": {"generate": false}}"#, "the etcd port asks for no certificate"),
+    (
+      #"{"tls": {"enabled": true, "serverSecretName": "a", "clientCertAuth": false}}"#,
+      "the etcd port asks for no certificate"
+    ),
+    (
+      #"{"peer": {"tls": {"enabled": true, "auto": true}}}"#,
+      "the peer port asks for no certificate"
+    ),
     (#"{"kube": {"nodePort": 32443}}"#, "kube.nodePort needs kube.service.type"),
     (
       #"{"cluster": {"state": "existing"}, "tls": {"generate": false}}"#,

@@ -75,6 +75,10 @@ spec:
               value: {{ required "backup.target is required, such as s3://BUCKET/PREFIX" .Values.backup.target | quote }}
             {{- if .Values.backup.keySecret }}
             - {name: KEELSON_BACKUP_KEY_FILE, value: /etc/keelson/backup/keys}
+            {{- else if .Values.backup.allowUnencrypted }}
+            - {name: KEELSON_ALLOW_UNENCRYPTED_BACKUPS, value: "true"}
+            {{- else }}
+            {{- fail "backup.keySecret is required, or the target's readers get all Secrets. To accept that, set backup.allowUnencrypted=true" }}
             {{- end }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}

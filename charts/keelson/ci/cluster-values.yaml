@@ -17,7 +17,8 @@ topologySpreadConstraints:
 networkPolicy:
   enabled: true
 backup:
-  enabled: true
-  existingClaim: shared-snapshots
+  target: file:///backups
+  keySecret: backup-key
+  existingClaim: shared-backups
 test:
   clientSecretName: keelson-control

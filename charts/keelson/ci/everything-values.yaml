@@ -32,10 +32,7 @@ kube:
   certSANs: [api.example.com, 192.0.2.7]
   controllers: "*,-garbagecollector"
 backup:
-  enabled: true
-  interval: 1h
-  retention: 336h
-  existingClaim: store-snapshots
+  target: none
 extraArgs:
   - --warning-unary-request-duration=1s
   - --watch-progress-notify-interval=10s

@@ -12,3 +12,4 @@ peer:
     auto: true
 podDisruptionBudget:
   maxUnavailable: 2
+allowUnauthenticatedEtcd: true

@@ -5,3 +5,4 @@ peer:
     generate: false
 networkPolicy:
   enabled: true
+allowUnauthenticatedEtcd: true

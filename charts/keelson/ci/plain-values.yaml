@@ -6,3 +6,4 @@ peer:
     generate: false
 service:
   includeKube: true
+allowUnauthenticatedEtcd: true

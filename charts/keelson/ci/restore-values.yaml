@@ -4,5 +4,6 @@ restore:
   existingClaim: snapshots
   file: keelson-0/snapshot.db
 backup:
-  enabled: true
+  target: file:///backups
+  allowUnencrypted: true
   existingClaim: snapshots

@@ -3,3 +3,4 @@ tls:
   enabled: true
   serverSecretName: keelson-server
   clientCertAuth: false
+allowUnauthenticatedEtcd: true

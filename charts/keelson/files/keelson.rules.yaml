@@ -254,53 +254,16 @@ groups:
         annotations:
           summary: Keelson at {{ $labels.instance }} cannot delete expired backups, or merge segments.
           description: The leader's log says why. A drill may have been skipped, the bucket may refuse deletions, or a clock may be wrong.
-      - alert: KeelsonBackupFails
-        expr: increase(keelson_backup_failures_total{job=~".*keelson.*"}[1h]) > 0
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: A backup of Keelson at {{ $labels.instance }} failed.
-          description: The member's log says why. Older backups are kept until a new one succeeds.
-      - alert: KeelsonBackupIsOld
-        expr: >-
-          keelson_backup_interval_seconds{job=~".*keelson.*"} > 0 and on (job, instance)
-          time() - keelson_backup_last_success_timestamp_seconds{job=~".*keelson.*"}
-          > on (job, instance) 2 * keelson_backup_interval_seconds{job=~".*keelson.*"} + 600
-        for: 10m
-        labels:
-          severity: critical
-        annotations:
-          summary: Keelson at {{ $labels.instance }} has had no successful backup for two intervals.
-          description: The member's log says why its backups fail.
-      - alert: KeelsonBackupTimerFails
-        # keelson-backup.timer runs outside the member. These two alerts need the node exporter with --collector.systemd.
-        expr: node_systemd_unit_state{name="keelson-backup.service", state="failed"} == 1
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: The last backup of keelson-backup.timer on {{ $labels.instance }} failed.
-          description: "`journalctl -u keelson-backup` says why. Older backups are kept until a new one succeeds."
-      - alert: KeelsonBackupTimerIsLate
-        # The value is 0 until the timer has run once.
-        expr: time() - (node_systemd_timer_last_trigger_seconds{name="keelson-backup.timer"} != 0) > 13 * 3600
-        for: 10m
-        labels:
-          severity: critical
-        annotations:
-          summary: keelson-backup.timer on {{ $labels.instance }} has not run for two intervals.
-          description: See `systemctl status keelson-backup.timer keelson-backup.service`.
       - alert: KeelsonEtcdPortUnauthenticated
         expr: keelson_etcd_port_unauthenticated{job=~".*keelson.*"} == 1
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: The etcd port of Keelson at {{ $labels.instance }} accepts clients without authentication.
+          summary: The etcd or peer port of Keelson at {{ $labels.instance }} accepts clients without authentication.
           description: >-
-            Any client that reaches it can read the credentials of the Kubernetes API's administrator. Listen on loopback,
-            require client certificates (tls.generate=true in the chart), or enable authentication.
+            Any client that reaches it can read all Secrets. keelsonctl status names the port. Require certificates
+            (tls.generate=true and peer.tls.generate=true in the chart), or enable authentication.
       - alert: KeelsonCertificateEnds
         # Members renew some certificates themselves, 30 days before they expire. This alert is about the others.
         expr: keelson_certificate_end_timestamp_seconds{job=~".*keelson.*"} - time() < 28 * 86400

@@ -1,14 +1,9 @@
 {{/* Backups and restores: the flags, the variables, the volumes and where they are mounted. */}}
 {{- define "keelson.backupArgs" -}}
 {{- with .Values.backup -}}
-{{- if .enabled }}
-- --backup-dir=/var/lib/keelson/backups
-{{- end }}
-{{- if or .enabled .target }}
+{{- if and .target (ne .target "none") }}
 - --backup-interval={{ .interval }}
 - --backup-retention={{ .retention }}
-{{- end }}
-{{- if .target }}
 {{- range $flag, $value := dict "schedule" .schedule "time-zone" .timeZone "thinning" .thinning }}
 {{- with $value }}
 - {{ printf "--backup-%s=%s" $flag . | quote }}
@@ -24,22 +19,22 @@
 {{- if .target -}}
 - name: KEELSON_BACKUP_TARGET
   value: {{ .target | quote }}
-{{- if .keySecret }}
+{{- if and .keySecret (ne .target "none") }}
 - name: KEELSON_BACKUP_KEY_FILE
   value: /etc/keelson/backup-key/keys
+{{- end -}}
+{{- if .allowUnencrypted }}
+- name: KEELSON_ALLOW_UNENCRYPTED_BACKUPS
+  value: "true"
 {{- end -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
 
 {{- define "keelson.backupMounts" -}}
-{{- if and .Values.backup.enabled .Values.backup.existingClaim -}}
+{{- if .Values.backup.existingClaim -}}
 - name: backups
-  mountPath: /var/lib/keelson/backups
-  {{- if gt (int .Values.replicaCount) 1 }}
-  # Each member has its own directory in the shared volume.
-  subPathExpr: $(POD_NAME)
-  {{- end }}
+  mountPath: {{ (urlParse .Values.backup.target).path | quote }}
 {{- end -}}
 {{- if .Values.restore.existingClaim }}
 - name: {{ include "keelson.restoreVolume" . }}
@@ -54,7 +49,7 @@
 {{- end -}}
 
 {{- define "keelson.backupVolumes" -}}
-{{- if and .Values.backup.enabled .Values.backup.existingClaim -}}
+{{- if .Values.backup.existingClaim -}}
 - name: backups
   persistentVolumeClaim:
     claimName: {{ .Values.backup.existingClaim }}
@@ -79,7 +74,21 @@
 
 {{/* The volume with the snapshot to restore. The kubelet cannot mount one claim as two volumes of a pod. */}}
 {{- define "keelson.restoreVolume" -}}
-{{- ternary "backups" "restore-source" (and .Values.backup.enabled (eq .Values.backup.existingClaim .Values.restore.existingClaim)) -}}
+{{- ternary "backups" "restore-source" (eq .Values.backup.existingClaim .Values.restore.existingClaim) -}}
+{{- end -}}
+
+{{- define "keelson.validateBackup" -}}
+{{- with .Values.backup -}}
+{{- if .enabled -}}
+{{- fail "backup.enabled was removed, and backup.target replaces it. Set backup.enabled=false, and for a volume claim backup.target=file:///backups with backup.existingClaim and backup.keySecret. The snapshot files that you have still restore" -}}
+{{- end -}}
+{{- if and .existingClaim (not (hasPrefix "file://" .target)) -}}
+{{- fail "backup.existingClaim needs backup.target=file:///PATH, the path at which the members mount it" -}}
+{{- end -}}
+{{- if and .target (ne .target "none") (not .keySecret) (not .allowUnencrypted) -}}
+{{- fail "backup.target needs backup.keySecret, or its readers get all Secrets. To accept that, set backup.allowUnencrypted=true" -}}
+{{- end -}}
+{{- end -}}
 {{- end -}}
 
 {{- define "keelson.validateRestore" -}}

@@ -108,12 +108,19 @@ spec:
 {{- define "keelson.validate" -}}
 {{- include "keelson.validateCluster" . -}}
 {{- include "keelson.validateKube" . -}}
+{{- include "keelson.validateBackup" . -}}
 {{- include "keelson.validateRestore" . -}}
-{{- $own := list "name" "data-dir" "listen-client-urls" "advertise-client-urls" "listen-metrics-urls" "listen-kube-urls" "kube-cert-sans" "kube-controllers" "initial-advertise-peer-urls" "listen-peer-urls" "initial-cluster" "initial-cluster-state" "initial-cluster-token" "peer-auto-tls" "peer-cert-file" "peer-key-file" "peer-trusted-ca-file" "peer-client-cert-auth" "quota-backend-bytes" "auto-compaction-mode" "auto-compaction-retention" "snapshot-count" "max-request-bytes" "log-level" "log-format" "cert-file" "key-file" "trusted-ca-file" "client-cert-auth" "tls-min-version" "backup-dir" "backup-interval" "backup-retention" -}}
+{{- $own := list "name" "data-dir" "listen-client-urls" "advertise-client-urls" "listen-metrics-urls" "listen-kube-urls" "kube-cert-sans" "kube-controllers" "initial-advertise-peer-urls" "listen-peer-urls" "initial-cluster" "initial-cluster-state" "initial-cluster-token" "peer-auto-tls" "peer-cert-file" "peer-key-file" "peer-trusted-ca-file" "peer-client-cert-auth" "quota-backend-bytes" "auto-compaction-mode" "auto-compaction-retention" "snapshot-count" "max-request-bytes" "log-level" "log-format" "cert-file" "key-file" "trusted-ca-file" "client-cert-auth" "tls-min-version" "backup-interval" "backup-retention" -}}
 {{- range .Values.extraArgs -}}
 {{- $flag := regexReplaceAll "^--?([^=]*).*$" . "${1}" -}}
 {{- if has $flag $own -}}
 {{- fail (printf "extraArgs has --%s, which the chart sets itself from its other values; see the chart's README" $flag) -}}
+{{- end -}}
+{{- end -}}
+{{- $variables := .Files.Lines "files/variables.txt" -}}
+{{- range .Values.extraEnv -}}
+{{- if and (hasPrefix "KEELSON_" .name) (not (has .name $variables)) -}}
+{{- fail (printf "extraEnv has %s, which belongs to no flag, so the members would not start; see docs/reference/flags.md" .name) -}}
 {{- end -}}
 {{- end -}}
 {{- if eq (int .Values.metrics.port) 2379 -}}
@@ -122,4 +129,5 @@ spec:
 {{- if and .Values.persistence.enabled .Values.persistence.existingClaim .Values.persistence.selector -}}
 {{- fail "persistence.selector chooses a volume for a claim that the chart makes; with persistence.existingClaim it has no effect" -}}
 {{- end -}}
+{{- include "keelson.validatePorts" . -}}
 {{- end -}}

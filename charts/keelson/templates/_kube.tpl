@@ -46,7 +46,7 @@
   {{- end }}
 {{- end -}}
 
-{{/* The Host names of plain HTTP requests to the etcd port. A member that serves the Kubernetes API refuses names that it does not know. */}}
+{{/* The Host names of plain HTTP requests to the etcd port. A member refuses names that it does not know. */}}
 {{- define "keelson.etcdHosts" -}}
 {{- $name := include "keelson.fullname" . -}}
 {{- $names := list -}}
@@ -72,6 +72,19 @@
 {{- if and $.Values.service.includeKube (eq (int $.Values.service.port) (int .port)) -}}
 {{- fail (printf "service.port and kube.port are both %d; choose another for one of them" (int .port)) -}}
 {{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Rejects the open ports that a member with the Kubernetes API would refuse, before a pod is replaced. */}}
+{{- define "keelson.validatePorts" -}}
+{{- if and .Values.kube.enabled (not .Values.allowUnauthenticatedEtcd) -}}
+{{- $keep := "To keep it open, or if the etcd API requires a login, set allowUnauthenticatedEtcd=true" -}}
+{{- if not (and .Values.tls.enabled .Values.tls.clientCertAuth) -}}
+{{- fail (printf "the etcd port asks for no certificate, so every pod could read all Secrets: see \"Closing open ports\" in the chart's README. %s" $keep) -}}
+{{- end -}}
+{{- if and (eq (include "keelson.peersOpen" .) "true") (or (not .Values.peer.tls.enabled) .Values.peer.tls.auto) -}}
+{{- fail (printf "the peer port asks for no certificate, so every pod could read all Secrets: see \"Closing open ports\" in the chart's README. %s" $keep) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

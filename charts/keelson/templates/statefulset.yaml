@@ -50,7 +50,6 @@ spec:
     spec:
       serviceAccountName: {{ include "keelson.serviceAccountName" . }}
       automountServiceAccountToken: false
-      # Kubernetes would set KEELSON_PORT and the like for a service of that name, which the server would read as flags.
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       {{- with .Values.priorityClassName }}
@@ -146,6 +145,10 @@ spec:
             - name: KEELSON_ENABLE_PROXYING
               value: {{ .Values.kube.proxying | default false | quote }}
             {{- end }}
+            {{- if .Values.allowUnauthenticatedEtcd }}
+            - name: KEELSON_ALLOW_UNAUTHENTICATED_ETCD
+              value: "true"
+            {{- end }}
             {{- if .Generated.etcd }}
             # For `kubectl exec POD -- keelsonctl`.
             - name: KEELSONCTL_CACERT
@@ -154,7 +157,7 @@ spec:
               value: /etc/keelson/control/tls.crt
             - name: KEELSONCTL_KEY
               value: /etc/keelson/control/tls.key
-            {{- else if and .Values.kube.enabled (not .Values.tls.enabled) }}
+            {{- else if not .Values.tls.enabled }}
             # In this form, the user's own flag or variable takes precedence.
             - name: ETCD_HOST_WHITELIST
               value: {{ include "keelson.etcdHosts" . | quote }}

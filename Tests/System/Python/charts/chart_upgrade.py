@@ -80,8 +80,14 @@ class Others(Upgrades):
                 values = {"replicaCount": count, "service": {"type": "NodePort"}, "kube": {"nodePort": node_port}}
                 self.install(f"old-{count}", old_chart, values)
                 before, names = self.interface(), self.kube_names()
-                for _ in range(2):
+                with self.assertRaisesRegex(HelmError, "the etcd port asks for no certificate"):
                     self.upgrade({} if reuse else values, reuse)
+                self.assertEqual(self.kube_names(), names)
+
+                allowed = {"allowUnauthenticatedEtcd": True}
+                values |= allowed
+                for _ in range(2):
+                    self.upgrade(allowed if reuse else values, reuse)
                     self.assertEqual(self.interface(), before)
                     self.assertLess(names, self.kube_names())
                     self.assertEqual(self.certificates(), {})

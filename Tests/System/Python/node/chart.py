@@ -148,7 +148,7 @@ class Others(Release):
 
     def test_helm_template_bootstraps_once(self) -> None:
         def apply(chart: Path) -> None:
-            values = "--set=replicaCount=3,tls.generate=false,peer.tls.generate=false"
+            values = "--set=replicaCount=3,tls.generate=false,peer.tls.generate=false" + ",allowUnauthenticatedEtcd=true" * (chart == CHART)
             self.kubectl("apply", "--filename=-", stdin=self.helm("template", chart, "--skip-tests", "--values=values.json", values))
 
         kubectl("create", "namespace", self.namespace)
@@ -200,6 +200,7 @@ class Others(Release):
     def test_member_without_a_peer_port_gets_others(self) -> None:
         self.install("replicaCount=1", RELEASED / "keelson-0.3.0.tgz")
         self.control(0, "put", "kept", "yes")
+        self.upgrade("allowUnauthenticatedEtcd=true")
         self.recipe("Adding members", 1)
         self.recipe("Adding members")
         self.expect_store(3)
