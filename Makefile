@@ -43,7 +43,7 @@ INSTALL := PREFIX='$(PREFIX)' SYSCONFDIR='$(SYSCONFDIR)' DESTDIR='$(DESTDIR)' sc
 .NOTPARALLEL:
 
 help:
-	@echo "make run              build quickly, and serve on 127.0.0.1:6443 and :2379, data in ./$(DATA), with sample objects"
+	@echo "make run              build quickly, and serve on 127.0.0.1:6443, data in ./$(DATA), with sample objects"
 	@echo "make build            build the release programs keelson and keelsonctl"
 	@echo "make install          install the built programs below PREFIX (/usr/local), and the settings in /etc/keelson"
 	@echo "make uninstall        remove them again, but not settings and data"

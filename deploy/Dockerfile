@@ -34,14 +34,13 @@ RUN --mount=type=bind,from=package,target=/run/package \
  && ln -s /usr/bin/keelson /usr/bin/keelsonctl /usr/bin/kubectl-keelson /usr/local/bin/ \
  && ln -s keelson /usr/local/bin/etcd \
  && ln -s keelsonctl /usr/local/bin/etcdctl
-COPY deploy/container-start /usr/local/bin/
 # kubeadm's files belong to root, so its etcd image is built with RUN_AS=0.
 ARG RUN_AS=10001:10001
 USER $RUN_AS
 VOLUME /var/lib/keelson
 # Flags win over these variables. The data is in a subfolder, because a volume can have other files at its top. A kube-apiserver
 # that uses the store needs the notifications. After a crash, Swift's backtrace would delay the next start by many seconds.
-# The etcd port listens on loopback, because it has no authentication by default. KEELSON_LISTEN_CLIENT_URLS opens it.
+# The etcd API is on a socket in the data directory, where keelsonctl finds it.
 ENV KEELSON_DATA_DIR=/var/lib/keelson/data \
     KEELSON_LISTEN_KUBE_URLS=https://0.0.0.0:6443 \
     KEELSON_LISTEN_METRICS_URLS=http://0.0.0.0:2381 \
@@ -51,4 +50,4 @@ EXPOSE 2381 6443
 # With TLS, also set KEELSONCTL_ENDPOINTS, _CACERT, _CERT and _KEY for keelsonctl.
 HEALTHCHECK --interval=10s --timeout=10s --start-period=5m --retries=3 \
   CMD ["keelsonctl", "--command-timeout=5s", "endpoint", "health"]
-ENTRYPOINT ["container-start"]
+ENTRYPOINT ["keelson"]

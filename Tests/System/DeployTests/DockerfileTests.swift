@@ -6,7 +6,6 @@ import Testing
 @Suite("the Dockerfile")
 struct DockerfileTests {
   private static let root = Programs.packageRoot
-  static let entrypoint = root + "/deploy/container-start"
 
   /// Returns the instructions in order, with continuation lines joined and comments removed.
   private static func instructions() throws -> [(name: String, rest: String)] {
@@ -68,7 +67,7 @@ struct DockerfileTests {
     let image = instructions[last...]
     #expect(image.first { $0.name == "USER" }?.rest == "$RUN_AS")
     #expect(image.first { $0.name == "ARG" }?.rest == "RUN_AS=10001:10001")
-    #expect(image.first { $0.name == "ENTRYPOINT" }?.rest == #"["container-start"]"#)
+    #expect(image.first { $0.name == "ENTRYPOINT" }?.rest == #"["keelson"]"#)
     var environment = try Self.environment()
     let exposed = try #require(image.first { $0.name == "EXPOSE" }).rest.split(separator: " ")
     let listeners = [("METRICS", "http"), ("KUBE", "https")]
@@ -83,25 +82,19 @@ struct DockerfileTests {
       [String].self, from: Data(try #require(check.firstMatch(of: /CMD (.+)$/)).1.utf8))
 
     let folder = try TemporaryDirectory()
-    let ports = (0..<3).map { _ in LoopbackPorts.next() }
+    let ports = (0..<2).map { _ in LoopbackPorts.next() }
     environment["KEELSON_DATA_DIR"] = folder.path + "/data"
-    environment["KEELSON_LISTEN_CLIENT_URLS"] = "http://localhost:\(ports[0])"
-    environment["KEELSON_LISTEN_METRICS_URLS"] = "http://0.0.0.0:\(ports[1])"
-    environment["KEELSON_LISTEN_KUBE_URLS"] = "https://0.0.0.0:\(ports[2])"
-    let programs = URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent().path
-    environment["PATH"] = "\(programs):/usr/bin:/bin"
-    let child = try ChildProcess(Self.entrypoint, [], environment: environment, in: folder.path)
+    environment["KEELSON_LISTEN_METRICS_URLS"] = "http://0.0.0.0:\(ports[0])"
+    environment["KEELSON_LISTEN_KUBE_URLS"] = "https://0.0.0.0:\(ports[1])"
+    let child = try ChildProcess(
+      try Programs.ours("keelson"), [], environment: environment, in: folder.path)
     defer { child.kill() }
     try await child.waitUntilReady()
-    for name in environment.keys {
-      #expect(!child.errors.contains("\"variable\":\"\(name)\""), "\(name) is no flag's")
-    }
     let control = try Programs.ours(words[0])
-    let endpoint = ["KEELSONCTL_ENDPOINTS": "127.0.0.1:\(ports[0])"]
-    let health = try await run(control, Array(words.dropFirst()), environment: endpoint)
+    let health = try await run(control, Array(words.dropFirst()), environment: environment)
     #expect(health.code == 0, "\(health.errors)")
     child.kill()
-    let gone = try await run(control, Array(words.dropFirst()), environment: endpoint)
+    let gone = try await run(control, Array(words.dropFirst()), environment: environment)
     #expect(gone.code != 0)
   }
 }

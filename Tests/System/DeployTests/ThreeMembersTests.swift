@@ -1,5 +1,6 @@
 import Foundation
 import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite("three members on one machine")
@@ -20,7 +21,7 @@ struct ThreeMembersTests {
       ], in: folder.path)
     let serves = try await script.wait(seconds: 60) { $0.output.contains("Three members serve") }
     #expect(serves, "\(script.output)\(script.errors)")
-    let endpoints = [0, 2, 4].map { "http://127.0.0.1:\(port + $0)" }
+    let endpoints = (1...3).map { "unix://\(folder.path)/members/m\($0)/etcd.sock" }
     for (place, endpoint) in endpoints.enumerated() {
       let put = try await run(control, ["--endpoints", endpoint, "put", "k\(place)", "v"])
       #expect(put.code == 0, "\(put.errors)")
@@ -33,6 +34,7 @@ struct ThreeMembersTests {
     #expect(line.contains(" \(folder.path)/members/m1/kube/admin.kubeconfig "))
     for number in 1...3 {
       let file = "\(folder.path)/members/m\(number)/kube/admin.kubeconfig"
+      try await waitUntil(file) { FileManager.default.fileExists(atPath: file) }
       let text = try String(contentsOfFile: file, encoding: .utf8)
       #expect(text.contains("server: https://127.0.0.1:\(port + 5 + number)\n"))
     }

@@ -21,11 +21,11 @@ struct ControlPlaneTests {
   func shellcheck() async throws {
     let scripts = [
       "examples/kube-apiserver/control-plane", "examples/clients/shell/settings.sh",
-      "scripts/run-with-samples", "scripts/install-host-packages", "deploy/systemd/keelson-backup",
+      "scripts/run-with-samples", "scripts/install-host-packages", "deploy/debian/preinst",
       "scripts/install-programs", "scripts/package",
       "scripts/check-release", "scripts/release", "scripts/merge-releases",
       "deploy/debian/postinst", "deploy/debian/prerm", "deploy/debian/postrm",
-      "deploy/container-start", "deploy/install.sh", "deploy/check-manifests",
+      "deploy/systemd/check-unit", "deploy/install.sh", "deploy/check-manifests",
     ]
     let response = try await run(
       try Programs.peer("bin/shellcheck"),

@@ -68,13 +68,13 @@ struct SessionTests {
   func samples() async throws {
     let folder = try TemporaryDirectory()
     let programs = URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent().path
-    let endpoint = "127.0.0.1:\(LoopbackPorts.next())"
+    let endpoint = "unix://\(folder.path)/data/keelson/etcd.sock"
     let kube = "127.0.0.1:\(LoopbackPorts.next())"
     for isFirst in [true, false] {
       let child = try ChildProcess(
         Documents.root + "/scripts/run-with-samples", [programs, folder.path + "/data"],
         environment: [
-          "KEELSON_ENDPOINT": endpoint, "KEELSON_KUBE_ENDPOINT": kube,
+          "KEELSON_KUBE_ENDPOINT": kube,
           "ETCDCTL_ENDPOINTS": "127.0.0.1:1",
           "ETCDCTL_CACERT": "/nowhere", "ETCD_INITIAL_CLUSTER": "other=http://127.0.0.1:1",
         ], in: folder.path)
@@ -90,6 +90,10 @@ struct SessionTests {
         "/bin/bash", ["-ec", String(printed.0)],
         environment: ["PATH": try searchPath(), "HOME": folder.path])
       #expect(shown.code == 0 && shown.output.contains("\nshop "), "\(printed.0)\n\(shown.errors)")
+      let etcdctl = try #require(child.output.firstMatch(of: /etcdctl --endpoints .*/))
+      let keys = try await run(
+        "/bin/bash", ["-c", String(etcdctl.0)], environment: ["PATH": try searchPath()])
+      #expect(keys.output.contains("/registry/namespaces/shop\n"), "\(keys)")
       child.signal(SIGTERM)
       #expect(try await child.wait(seconds: 30) == 0)
     }

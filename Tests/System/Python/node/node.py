@@ -68,6 +68,7 @@ def single_member(*flags: str) -> APIServer:
     url, files = f"https://{ADDRESS}:6443", Path("member/kube").absolute()
     Daemon("keelson", "keelson", "--data-dir=member", "--listen-kube-urls=https://0.0.0.0:6443", f"--kube-cert-sans={ADDRESS}",
            "--enable-bootstrap-token-auth", *flags)
+    os.environ["KEELSONCTL_ENDPOINTS"] = f"unix://{files.parent}/etcd.sock"
     return APIServer(
         url, files / "ca.crt", files / "admin.kubeconfig",
         lambda user, path: run("keelsonctl", "kube", "user", user, "--server", url, "--out", path))

@@ -2,6 +2,7 @@
 
 import http.client
 import json
+import os
 import signal
 import subprocess
 import sys
@@ -76,7 +77,9 @@ class Daemon:
 
     def start(self) -> None:
         with self.log.open("a") as log:
-            self.process = subprocess.Popen(self.words, stdout=log, stderr=log, **self.options)
+            # The tests' own variables would stop a member.
+            environment = {name: value for name, value in os.environ.items() if not name.startswith("KEELSON_")}
+            self.process = subprocess.Popen(self.words, stdout=log, stderr=log, **{"env": environment, **self.options})
 
     def stop(self, how: signal.Signals = signal.SIGTERM) -> int:
         self.process.send_signal(how)

@@ -13,7 +13,7 @@ MARK = "== next command =="
 def check_session(bash: Callable[[str], str], data: str, documents: str) -> None:
     """Runs the session beside a new member. `bash` runs a script in an empty folder, and returns its output."""
     lines = [f"ln -s {documents}/examples examples && mkdir data && ln -s {data} data/keelson",
-             "export HOME=$PWD KEELSONCTL_ENDPOINTS=127.0.0.1:2379 KUBECONFIG=data/keelson/kube/admin.kubeconfig",
+             "export HOME=$PWD KUBECONFIG=data/keelson/kube/admin.kubeconfig",
              "keelsonctl kube apply -f examples/manifests > /dev/null || exit"]
     for command, _ in STEPS:
         lines += [f"echo {MARK}", f"{{ {command}; }} 2>&1"]

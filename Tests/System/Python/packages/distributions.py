@@ -9,7 +9,7 @@ import threading
 import unittest
 from pathlib import Path
 
-from processes import run
+from processes import CommandError, run, until
 from readme import check_session
 from roots import Root
 
@@ -93,20 +93,82 @@ class Installation(Case):
 
 
 class Upgrade(Case):
-    def test_from_the_previous_package_and_back(self):
-        (previous,) = Path(os.environ["KEELSON_PREVIOUS"]).glob("*.deb")
-        root = Root(self.folder / "12", "bookworm")
-        root.install(previous)
-        settings = root.path / "etc/keelson/keelson.env"
-        edited = settings.read_text() + "KEELSON_QUOTA_BACKEND_BYTES=1000000000\n"
-        settings.write_text(edited)
-        self.write_and_read(root, "before")
+    """Runs apt beside the previous release's member, under systemd."""
 
-        for package, names in (PACKAGE, ["before", "upgraded"]), (previous, ["before", "upgraded", "downgraded"]):
-            root.install(package, "--allow-downgrades", "--autoremove", "-o", "Dpkg::Options::=--force-confold")
-            self.assertIn(f"_{root.bash('keelsonctl --version').strip()}-", package.name)
-            self.assertEqual(self.write_and_read(root, names[-1]), names)
-            self.assertEqual(settings.read_text(), edited)
+    def setUp(self):
+        super().setUp()
+        (self.previous,) = Path(os.environ["KEELSON_PREVIOUS"]).glob("*.deb")
+        self.root = Root(self.folder / "12", "bookworm")
+        self.root.bash("apt-get update && apt-get install -y --no-install-recommends systemd")
+        self.root.install(self.previous)
+        self.settings = self.root.path / "etc/keelson/keelson.env"
+        self.enterContext(self.root.booted())
+        self.names = []
+
+    def start(self):
+        self.root.bash("systemctl enable --now keelson")
+        self.check_serves(self.previous)
+
+    def install(self, package):
+        self.root.install(package, "--allow-downgrades", "-o", "Dpkg::Options::=--force-confold")
+
+    def pid(self):
+        return self.root.bash("systemctl show --property=MainPID --value keelson")
+
+    def check_serves(self, package):
+        """Checks that the running member is this package's, has all earlier writes, and takes another."""
+        self.assertIn(f" {package.name.split('_')[1].split('-')[0]} ", self.root.bash("keelsonctl upgrade status"))
+        self.names.append(f"secret/s{len(self.names)}")
+        self.root.bash(f"{KUBECTL} create secret generic s{len(self.names) - 1}")
+        self.assertEqual(self.root.bash(f"{KUBECTL} get secrets -o name").split(), self.names)
+
+    def check_refused(self, advice):
+        before = self.pid()
+        with self.assertRaises(CommandError) as refusal:
+            self.install(PACKAGE)
+        self.assertIn(advice, str(refusal.exception))
+        self.assertEqual(self.pid(), before)
+
+    def test_unchanged_installation_and_back(self):
+        self.start()
+        self.install(PACKAGE)
+        self.check_serves(PACKAGE)
+        for port in 2379, 2380:
+            self.assertRaises(CommandError, self.root.bash, f"curl -s http://127.0.0.1:{port}/version", "nobody")
+        until("a healthy status", lambda: self.root.bash("keelsonctl status"))
+
+        self.install(self.previous)
+        self.check_serves(self.previous)
+
+    def test_connected_client_and_timer_keep_the_old_member(self):
+        self.start()
+        self.root.bash("systemctl enable keelson-backup.timer")
+        with self.assertRaisesRegex(CommandError, "KEELSON_BACKUP_TARGET="):
+            self.install(PACKAGE)
+        self.root.bash("systemctl disable keelson-backup.timer")
+        self.check_serves(self.previous)
+
+        self.root.bash("systemd-run --unit=client bash -c 'exec 3<> /dev/tcp/127.0.0.1/2379 && touch /run/connected && sleep 600'")
+        until("the client", lambda: self.root.bash("ls /run/connected"))
+        self.check_refused("clients are connected to the etcd API at http://127.0.0.1:2379")
+        self.root.bash("systemctl stop client && dpkg --configure keelson")
+        self.check_serves(PACKAGE)
+
+    def test_edited_settings(self):
+        edited = self.settings.read_text() + "KEELSON_QUOTA_BACKEND_BYTES=1000000000\n"
+        self.settings.write_text(edited)
+        self.start()
+
+        line = "KEELSON_ALLOW_UNAUTHENTICATED_ETCD=true"
+        self.check_refused(line)
+        self.check_serves(self.previous)
+        self.assertEqual(self.settings.read_text(), edited)
+
+        self.settings.write_text(f"{edited}{line}\n")
+        self.root.bash("dpkg --configure keelson")
+        self.check_serves(PACKAGE)
+        self.install(self.previous)
+        self.check_serves(self.previous)
 
 
 if __name__ == "__main__":

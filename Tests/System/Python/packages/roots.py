@@ -19,6 +19,7 @@ class Root:
     def __init__(self, path: Path, suite: str) -> None:
         self.path = path
         self.network: list[str] = []
+        self.machine: list[str] = []
         # Another package with the function of usr-is-merged would pull in all of Perl.
         merged = ["--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr", "--include=usr-is-merged"] if suite == "bookworm" else []
         excluded = [f"--dpkgopt=path-exclude=/usr/share/{folder}/*" for folder in ("info", "locale", "man")]
@@ -26,6 +27,8 @@ class Root:
         shutil.copy(Path(os.environ["KEELSON_PEERS"], "bin/kubectl"), path / "usr/local/bin")
 
     def words(self, script: str, user: str) -> list[str]:
+        if self.machine:
+            return [*self.machine, "runuser", f"--user={user}", "--", "bash", "-c", script]
         return [*self.network, *UNSHARE, f"--mount-proc={self.path}/proc", "chroot", f"--userspec={user}", str(self.path),
                 "bash", "-c", f"cd $(mktemp -d) || exit\n{script}"]
 
@@ -34,8 +37,10 @@ class Root:
         return run(*self.words(script, user), env=ENVIRONMENT, seconds=900)
 
     def install(self, package: Path, *flags: str) -> None:
-        shutil.copy(package, self.path / "tmp/keelson.deb")
-        self.bash(f"apt-get update && apt-get install -y --no-install-recommends {' '.join(flags)} /tmp/keelson.deb")
+        shutil.copy(package, self.path / "opt/keelson.deb")
+        if not self.machine:
+            self.bash("apt-get update")
+        self.bash(f"apt-get install -y --no-install-recommends {' '.join(flags)} /opt/keelson.deb")
 
     @contextlib.contextmanager
     def member(self, command: str, user: str) -> Iterator[None]:
@@ -57,6 +62,28 @@ class Root:
             self.network = []
             process.kill()
             process.wait()
+
+    @contextlib.contextmanager
+    def booted(self) -> Iterator[None]:
+        """Runs the root's systemd, without a network. Meanwhile, scripts run beside it."""
+        log = self.path.with_suffix(".boot")
+        with log.open("w") as output:
+            process = subprocess.Popen(
+                ["systemd-nspawn", f"--directory={self.path}", "--boot", "--private-network", "--register=no", "--keep-unit",
+                 "--console=pipe", "--link-journal=no"], stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+        try:
+            def init() -> str:
+                assert process.poll() is None, log.read_text()
+                children = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
+                return next((pid for pid in children if Path(f"/proc/{pid}/comm").read_text() == "systemd\n"), "")
+
+            self.machine = ["nsenter", "--all", f"--target={until('systemd', init)}"]
+            until("the boot", lambda: self.bash("systemctl is-active multi-user.target"))
+            yield
+        finally:
+            self.machine = []
+            process.terminate()
+            process.wait(timeout=120)
 
     def service(self) -> contextlib.AbstractContextManager[None]:
         """Runs the package's member with the program, user and variables of its unit."""
