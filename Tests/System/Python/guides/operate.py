@@ -75,7 +75,7 @@ class Monitor(guide.Guide):
     page = "operate/monitor.md"
     setup = DIRECTORY_TARGET + SAMPLES + DRILLED + "archived\neventually keelsonctl status"
     before = {"| tail": """
-        setting KEELSON_LISTEN_CLIENT_URLS=http://0.0.0.0:2379
+        setting KEELSON_LISTEN_CLIENT_URLS=http://0.0.0.0:2379 KEELSON_ALLOW_UNAUTHENTICATED_ETCD=true
         systemctl restart keelson
         eventually prints 'Full backups: *1' keelsonctl status
         eventually prints 'has 1 problem' keelsonctl status"""}
