@@ -17,7 +17,8 @@ struct Credentials: Hashable, Sendable {
 }
 
 /// Finds credentials where the AWS SDKs do, and caches them: environment variables, web identity, the shared files, the
-/// container endpoint and the instance metadata service. The first source that is configured decides.
+/// container endpoint and the instance metadata service. The first source that is configured decides. If it
+/// is incomplete or not supported, that is an error, because the next source has another identity.
 ///
 /// Source: https://docs.aws.amazon.com/sdkref/latest/guide/standardized-credentials.html.
 final class CredentialChain: Sendable {
@@ -55,12 +56,18 @@ final class CredentialChain: Sendable {
   }
 
   private func find(region: String) throws -> Credentials {
-    if let keyID = environment["AWS_ACCESS_KEY_ID"] {
-      return try Self.credentials(
-        keyID, environment["AWS_SECRET_ACCESS_KEY"], environment["AWS_SESSION_TOKEN"],
-        from: "the environment")
+    let profile = try SharedProfile(environment)
+    if let found = try fromVariables() { return found }
+
+    // Some SDKs prefer such a profile to a web identity, and all of them to the machine's role.
+    if let setting = profile.unsupportedSetting {
+      throw BackupFailure(
+        description:
+          "the AWS profile \(profile.name) has \(setting), which Keelson does not support."
+          + " Give its credentials in variables, as 'aws configure export-credentials --format env'"
+          + " prints them, or name another profile in AWS_PROFILE")
     }
-    if let found = try fromWebIdentity(region: region) ?? fromSharedFiles() ?? fromContainer()
+    if let found = try fromWebIdentity(region: region) ?? from(profile) ?? fromContainer()
       ?? fromInstance()
     {
       return found
@@ -118,7 +125,10 @@ final class CredentialChain: Sendable {
   }
 
   private func fromWebIdentity(region: String) throws -> Credentials? {
-    guard let file = environment["AWS_WEB_IDENTITY_TOKEN_FILE"] else { return nil }
+    guard let file = environment["AWS_WEB_IDENTITY_TOKEN_FILE"] else {
+      if environment["AWS_ROLE_ARN"] == nil { return nil }
+      throw BackupFailure(description: "AWS_ROLE_ARN needs AWS_WEB_IDENTITY_TOKEN_FILE")
+    }
     guard let role = environment["AWS_ROLE_ARN"] else {
       throw BackupFailure(description: "AWS_WEB_IDENTITY_TOKEN_FILE needs AWS_ROLE_ARN")
     }
@@ -141,15 +151,40 @@ final class CredentialChain: Sendable {
       expiry: found?["Expiration"]?.text, from: "the web identity")
   }
 
-  private func fromSharedFiles() throws -> Credentials? {
-    let profile = try SharedProfile(environment)
-    guard let keyID = profile["aws_access_key_id"] else {
-      guard let name = environment["AWS_PROFILE"] else { return nil }
-      throw BackupFailure(description: "the AWS profile \(name) has no aws_access_key_id")
+  private func fromVariables() throws -> Credentials? {
+    let names = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"]
+    if let found = try Self.keys(names, { environment[$0] }, from: "the environment") {
+      return found
     }
-    return try Self.credentials(
-      keyID, profile["aws_secret_access_key"], profile["aws_session_token"],
-      from: "the shared credentials file")
+    // Only some SDKs read these.
+    if let name = ["AWS_ACCESS_KEY", "AWS_SECRET_KEY"].first(where: { environment[$0] != nil }) {
+      throw BackupFailure(
+        description: "Keelson does not support \(name): set \(names[0]) and \(names[1])")
+    }
+    return nil
+  }
+
+  private func from(_ profile: SharedProfile) throws -> Credentials? {
+    let names = ["aws_access_key_id", "aws_secret_access_key", "aws_session_token"]
+    if let found = try Self.keys(names, { profile[$0] }, from: "the AWS profile \(profile.name)") {
+      return found
+    }
+    if let reason = profile.unreadFile {
+      throw BackupFailure(description: "cannot read the AWS profile \(profile.name): \(reason)")
+    }
+    if profile.selector == nil { return nil }
+    throw BackupFailure(description: "the AWS profile \(profile.name) has no \(names[0])")
+  }
+
+  /// Reads the settings for a key's ID, its secret and a session token. Returns nil if none is set.
+  private static func keys(_ names: [String], _ value: (String) -> String?, from source: String)
+    throws -> Credentials?
+  {
+    guard let given = names.first(where: { value($0) != nil }) else { return nil }
+    if let missing = names.prefix(2).first(where: { value($0) == nil }) {
+      throw BackupFailure(description: "\(source) has \(given), but no \(missing)")
+    }
+    return try credentials(value(names[0]), value(names[1]), value(names[2]), from: source)
   }
 
   private func fromContainer() throws -> Credentials? {

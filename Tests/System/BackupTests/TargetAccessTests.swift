@@ -37,7 +37,7 @@ struct TargetAccessTests {
         target + key, ["AWS_ACCESS_KEY_ID": "unknown"],
         "the credentials from the environment are wrong"
       ),
-      (target + key, ["AWS_ACCESS_KEY_ID": ""], "there are no S3 credentials"),
+      (target + key, ["AWS_ACCESS_KEY_ID": ""], "but no AWS_ACCESS_KEY_ID"),
       (place("s3://backups", "s3://missing"), [:], "the bucket missing does not exist"),
       (["--target", "file://\(storage.folder.path)/unmounted"], [:], "unmounted does not exist"),
       (place("prod", "test"), [:], "has no backups"),
@@ -116,6 +116,13 @@ struct TargetAccessTests {
       (
         ["AWS_EC2_METADATA_DISABLED": "false", "AWS_EC2_METADATA_SERVICE_ENDPOINT": mock],
         "has no backups"
+      ),
+      (
+        [
+          "AWS_CONFIG_FILE": try write("[default]\nsso_session = a\n", to: "sso", in: storage),
+          "AWS_CONTAINER_CREDENTIALS_FULL_URI": mock + "/_container",
+          "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE": token,
+        ], "has sso_session, which Keelson does not support"
       ),
       (["AWS_EC2_METADATA_SERVICE_ENDPOINT": mock], "there are no S3 credentials"),
     ]

@@ -270,7 +270,8 @@ class Reports(Case):
     def test_passing_errors(self) -> None:
         bucket = Bucket(self)
         (self.folder / "token").write_text("token")
-        identity = {"AWS_ACCESS_KEY_ID": "", "AWS_WEB_IDENTITY_TOKEN_FILE": str(self.folder / "token"), "AWS_ROLE_ARN": "role",
+        identity = {"AWS_ACCESS_KEY_ID": "", "AWS_SECRET_ACCESS_KEY": "",
+                    "AWS_WEB_IDENTITY_TOKEN_FILE": str(self.folder / "token"), "AWS_ROLE_ARN": "role",
                     "AWS_ENDPOINT_URL_STS": bucket.endpoint + "/sts"}
         for status, code in ((503, ""), (400, "Throttling"), (400, "IDPCommunicationError"), (400, "InvalidIdentityToken")):
             bucket.errors = {"GET": [(520, b"")], "POST": [(status, f"<R><Error><Code>{code}</Code></Error></R>".encode())]}
