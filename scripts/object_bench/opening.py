@@ -32,7 +32,7 @@ def make_snapshot(case: Case, count: int) -> Path:
 def open_snapshot(case: Case, snapshot: Path) -> Client:
     process = case.start(PROGRAMS / "keelson", "open", snapshot, environment={"TMPDIR": str(case.folder)})
     process.wait_until(lambda: "Ctrl-C" in process.log.read_text(), interval=0.01)
-    [kubeconfig] = re.findall("KUBECONFIG='(.*)'", process.log.read_text())
+    [kubeconfig] = re.findall("KUBECONFIG='?([^'\\n]*)", process.log.read_text())
     port, token = re.findall(r'(?s)127\.0\.0\.1:(\d+).*token: "(\w+)"', Path(kubeconfig).read_text())[0]
     return Client(int(port), token)
 

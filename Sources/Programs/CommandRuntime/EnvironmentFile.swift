@@ -31,6 +31,14 @@ package enum EnvironmentFile {
     }
   }
 
+  /// Returns a line that systemd and a shell both read as this value.
+  package static func assignment(_ name: String, _ value: String) -> String {
+    let escaped = value.unicodeScalars.map {
+      #""\`$"#.unicodeScalars.contains($0) ? "\\\($0)" : "\($0)"
+    }
+    return "\(name)=\"\(escaped.joined())\""
+  }
+
   private static func value(from rest: inout Substring) -> String {
     var value = ""
     while true {

@@ -4,10 +4,10 @@ package import KeelsonPrimitives
 
 /// Colours text for a person at a terminal. For any other reader, it returns the text unchanged.
 ///
-/// Callers escape the control characters in users' text first.
+/// Callers escape the control characters in users' text first, and print with `Output.write(styled:)`.
 package struct Palette: Sendable {
   /// The raw values are the parameters of "Select Graphic Rendition" (ECMA-48, section 8.3.117).
-  package enum Style: Int, Sendable {
+  package enum Style: Int, CaseIterable, Sendable {
     case bold = 1
     case faint = 2
     case red = 31
@@ -18,6 +18,11 @@ package struct Palette: Sendable {
 
   package static let standardOutput = Palette(descriptor: STDOUT_FILENO)
   package static let standardError = Palette(descriptor: STDERR_FILENO)
+
+  /// The escape sequences that `paint` adds.
+  package static let sequences = ([0] + Style.allCases.map(\.rawValue)).map {
+    Bytes("\u{1b}[\($0)m".utf8)
+  }
 
   package let isEnabled: Bool
 

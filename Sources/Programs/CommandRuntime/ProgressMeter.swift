@@ -22,11 +22,15 @@ package final class ProgressMeter {
     nextUpdate = .now + .milliseconds(isOnTerminal ? 200 : 5_000)
     isShown = isOnTerminal
     let text = progress()
-    Output.writeError(isOnTerminal ? "\r\u{1B}[K\(text)" : text + "\n")
+    if isOnTerminal {
+      Output.replaceLine(with: text)
+    } else {
+      Output.writeError(text + "\n")
+    }
   }
 
   package func clear() {
-    if isShown { Output.writeError("\r\u{1B}[K") }
+    if isShown { Output.replaceLine(with: "") }
     isShown = false
   }
 }

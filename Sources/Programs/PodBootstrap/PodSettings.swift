@@ -73,7 +73,7 @@ package struct PodSettings: Sendable {
           .error,
           "the cluster has the address \(member.peerURLs.joined(separator: ",")) for"
             + " \(member.name). Restart that pod with the release's current values, and run:"
-            + " keelsonctl member update \(member.id) --peer-urls \(expected)")
+            + " keelsonctl member update \(member.id) --peer-urls \(ShellWord.quoted(expected))")
       }
     }
 

@@ -1,3 +1,4 @@
+internal import KeelsonCommandRuntime
 internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesAPI
@@ -20,7 +21,7 @@ struct KubernetesListeners {
         "serving the Kubernetes API",
         metadata: [
           "url": "\(point.urls[0].text)", "address": "\(bound)",
-          "try": "kubectl --kubeconfig \(files.administratorFile) get namespaces",
+          "try": "kubectl --kubeconfig \(ShellWord.quoted(files.administratorFile)) get namespaces",
         ])
     }
   }

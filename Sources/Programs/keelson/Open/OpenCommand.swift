@@ -91,7 +91,7 @@ private final class OpenSession: Sendable {
 
   private func run(with kubeconfig: String) {
     if command.isEmpty {
-      Output.write("export KUBECONFIG='\(kubeconfig.replacing("'", with: #"'\''"#))'\n")
+      Output.write("export KUBECONFIG=\(ShellWord.quoted(kubeconfig))\n")
       return Output.writeError("Run that line in another shell. Ctrl-C closes the backup.\n")
     }
     // kubectl caches by port, and would keep a folder for each run.

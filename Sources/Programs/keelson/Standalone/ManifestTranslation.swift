@@ -1,4 +1,5 @@
 internal import Glibc
+internal import KeelsonCommandRuntime
 internal import KeelsonDocuments
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
@@ -75,7 +76,7 @@ struct ManifestTranslation {
 
   var lines: [String] {
     var lines = ["Flags for each member, besides those of its store:"]
-    lines += flags.sorted(by: <).map { "  --\($0)=\(Self.quoted($1))" }
+    lines += flags.sorted(by: <).map { "  --\($0)=\(ShellWord.quoted($1))" }
     lines += problems.map { "problem: \($0)" }
     lines += warnings.map { "warning: \($0)" }
     if !storeFlags.isEmpty {
@@ -200,11 +201,5 @@ struct ManifestTranslation {
     } else {
       problems.append(text)
     }
-  }
-
-  /// Quotes a value for a shell, if it needs that.
-  private static func quoted(_ value: String) -> String {
-    let isPlain = value.allSatisfy { $0.isLetter || $0.isNumber || "-_.,:/=@+".contains($0) }
-    return isPlain ? value : "'\(value.replacing("'", with: "'\\''"))'"
   }
 }

@@ -91,7 +91,9 @@ struct BackupPrune: AsyncParsableCommand {
           "warning: the changes up to the next full backup cannot be restored without \(backup)\n")
       }
     }
-    for id in plan.backupIDs { Output.write(Palette.standardOutput.change("- \(id)") + "\n") }
+    for id in plan.backupIDs {
+      Output.write(styled: Palette.standardOutput.change("- \(id)") + "\n")
+    }
     let summary =
       "\(counted(plan.backupIDs.count, "full backup")) and \(counted(plan.segments.count, "segment")), \(ByteCount.text(plan.byteCount))"
     if dryRun { return Output.write("would delete \(summary)\n") }

@@ -31,7 +31,7 @@ struct DirectoryOwner {
       throw Failure(
         .inputOutput,
         "files in \(path) still belong to root; before you start the member, run:"
-          + " chown -R --reference=\(directory) \(path)")
+          + " \(ShellWord.line(["chown", "-R", "--reference=" + directory, path]))")
     }
     return try result.get()
   }

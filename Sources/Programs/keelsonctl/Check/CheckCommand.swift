@@ -23,7 +23,7 @@ struct CheckCleaning: ParsableArguments {
     request.limit = 1
     request.keysOnly = true
     if try await client.range(request).records.isEmpty { return }
-    let text = String(decoding: prefix, as: UTF8.self)
+    let text = ShellWord.quoted(String(decoding: prefix, as: UTF8.self))
     throw Failure(
       .invalidInput,
       "prefix \(GoSyntax.quoted(prefix)) has keys. Delete with 'keelsonctl del --prefix \(text)'"

@@ -115,9 +115,9 @@ final class CheckLoad: Sendable {
     guard isOnTerminal else { return }
     while !Task.isCancelled {
       let done = min(total, sent.load(ordering: .relaxed))
-      Output.writeError("\r\u{1B}[K\(done) of \(total) puts")
+      Output.replaceLine(with: "\(done) of \(total) puts")
       try? await Task.sleep(for: .milliseconds(200))
     }
-    Output.writeError("\r\u{1B}[K")
+    Output.replaceLine(with: "")
   }
 }

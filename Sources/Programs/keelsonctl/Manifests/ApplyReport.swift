@@ -114,7 +114,7 @@ final class ApplyReport {
 
   private func flush() {
     if lines.isEmpty { return }
-    Output.write(lines)
+    Output.write(styled: lines)
     lines.removeAll(keepingCapacity: true)
   }
 
@@ -132,13 +132,13 @@ final class ApplyReport {
         "[" + String(repeating: "=", count: filled) + String(repeating: " ", count: 30 - filled)
         + "] \(share) %  " + text
     }
-    Output.writeError("\r\u{1b}[K\(text)")
+    Output.replaceLine(with: text)
   }
 
   private func hideProgress() {
     guard isProgressShown else { return }
     isProgressShown = false
-    Output.writeError("\r\u{1b}[K")
+    Output.replaceLine(with: "")
   }
 }
 

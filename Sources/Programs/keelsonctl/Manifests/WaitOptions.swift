@@ -1,5 +1,4 @@
 internal import ArgumentParser
-internal import Glibc
 internal import KeelsonAPIMachinery
 internal import KeelsonManifests
 internal import KeelsonObjectPrinting
@@ -65,10 +64,9 @@ struct WaitOptions: ParsableArguments {
           "Warning: the wait may have missed states: \(TerminalText.printable(gap))\n")
       }
     }
-    let clear = isatty(STDERR_FILENO) == 1 ? "\r\u{1b}[K" : ""
     while true {
       let failed = await wait.poll()
-      Output.writeError(clear)
+      Output.replaceLine(with: "")
       guard let first = wait.pending.first else { break }
       let elapsed = start.duration(to: .now)
       let isHopeless = isUnmanaged && wait.needsControllerManager && elapsed > Self.patience
@@ -82,12 +80,10 @@ struct WaitOptions: ParsableArguments {
         if !failed.isEmpty { return .failed("\(counted(failed.count, "object")) failed") }
         return .failed("\(counted(wait.pending.count, "object")) did not become ready")
       }
-      if !clear.isEmpty {
-        // A line that wraps could not be cleared.
-        let text =
-          "\(total - wait.pending.count)/\(total) ready; \(Self.line(first.object, first.reason))"
-        Output.writeError(String(text.prefix(79)))
-      }
+      // A line that wraps could not be cleared.
+      let text =
+        "\(total - wait.pending.count)/\(total) ready; \(Self.line(first.object, first.reason))"
+      Output.replaceLine(with: String(text.prefix(79)))
       try await Task.sleep(for: Self.interval)
     }
 

@@ -24,7 +24,7 @@ enum KubectlHint {
   }
 
   private static func forObjects(_ words: [String]) -> String {
-    let line = words.joined(separator: " ")
+    let line = ShellWord.line(words)
     return
       "'get' reads keys; for objects, use 'kubectl get \(line)' or 'keelsonctl kube get \(line)'"
   }

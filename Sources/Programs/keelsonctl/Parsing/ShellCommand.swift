@@ -1,5 +1,3 @@
-internal import KeelsonObjectPrinting
-
 /// A command line that a message offers for pasting into a shell.
 struct ShellCommand: CustomStringConvertible {
   /// Each flag is joined with its value.
@@ -7,9 +5,7 @@ struct ShellCommand: CustomStringConvertible {
 
   private static let secretFlags: Set<Substring> = ["--password", "--token"]
 
-  var description: String {
-    TerminalText.printable(words.map(Self.withoutSecret).map(Self.quoted).joined(separator: " "))
-  }
+  var description: String { ShellWord.line(words.map(Self.withoutSecret)) }
 
   private static func withoutSecret(_ word: String) -> String {
     let flag = word.prefix { $0 != "=" }
@@ -17,12 +13,5 @@ struct ShellCommand: CustomStringConvertible {
     // The command then asks for the password.
     let mayHavePassword = flag == "--user" && Plugin.flags == nil
     return mayHavePassword ? String(word.prefix { $0 != ":" }) : word
-  }
-
-  private static func quoted(_ word: String) -> String {
-    let isPlain = word.allSatisfy {
-      $0.isASCII && ($0.isLetter || $0.isNumber || "-_./:=,@".contains($0))
-    }
-    return isPlain ? word : "'" + word.replacing("'", with: #"'\''"#) + "'"
   }
 }

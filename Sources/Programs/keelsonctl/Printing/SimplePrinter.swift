@@ -70,10 +70,10 @@ struct SimplePrinter {
       member.peerUrls.map { "\(member.id == result.member.id ? name : member.name)=\($0)" }
     }
     return [
-      "ETCD_NAME=\(GoSyntax.quoted(Array(name.utf8)))",
-      "ETCD_INITIAL_CLUSTER=\(GoSyntax.quoted(Array(cluster.joined(separator: ",").utf8)))",
-      "ETCD_INITIAL_ADVERTISE_PEER_URLS="
-        + GoSyntax.quoted(Array(result.member.peerUrls.joined(separator: ",").utf8)),
+      EnvironmentFile.assignment("ETCD_NAME", name),
+      EnvironmentFile.assignment("ETCD_INITIAL_CLUSTER", cluster.joined(separator: ",")),
+      EnvironmentFile.assignment(
+        "ETCD_INITIAL_ADVERTISE_PEER_URLS", result.member.peerUrls.joined(separator: ",")),
       "ETCD_INITIAL_CLUSTER_STATE=\"existing\"",
     ]
   }

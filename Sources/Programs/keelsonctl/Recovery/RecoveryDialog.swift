@@ -52,7 +52,7 @@ struct RecoveryDialog {
     if let refusal = outcome.refusal { throw Failure(.error, refusal) }
     let planned = Set(plan.objects.map(line))
     for object in outcome.objects where isShown(object) && !planned.contains(line(object)) {
-      Output.write(line(object))
+      Output.write(styled: Bytes(line(object).utf8))
     }
     show(
       omissions: outcome.omissions.filter { !plan.omissions.contains($0) },
@@ -64,8 +64,8 @@ struct RecoveryDialog {
     showWarnings(plan.warnings)
     Output.write("From \(TerminalText.printable(plan.source)):\n")
     for object in plan.objects where isShown(object) {
-      Output.write(line(object))
-      Output.write(Palette.standardOutput.diff(object.difference))
+      Output.write(styled: Bytes(line(object).utf8))
+      Output.write(styled: Palette.standardOutput.diff(object.difference))
     }
 
     let deleted = plan.objects.filter { !isUndo || $0.action == .create }
@@ -91,7 +91,8 @@ struct RecoveryDialog {
 
   private func show(omissions: [ByteString], notes: [ByteString]) {
     for omission in omissions {
-      Output.write(Palette.standardOutput.change("! " + TerminalText.printable(omission)) + "\n")
+      Output.write(
+        styled: Palette.standardOutput.change("! " + TerminalText.printable(omission)) + "\n")
     }
     for note in notes {
       Output.write("note: \(TerminalText.printable(note))\n")
