@@ -56,7 +56,7 @@ struct ClusterBootstrap: AsyncParsableCommand {
   var initialClusterToken: String?
 
   @Option(unit: .days, help: "How many days the certificates are valid.")
-  var days: Int = 365
+  var days: Int = ClusterPlan.usualDays
 
   @Flag(help: "Encrypt Secrets and the cluster's own keys at rest, with a new key.")
   var encrypt = false
@@ -87,7 +87,7 @@ struct ClusterAdd: AsyncParsableCommand {
   var dir = "cluster"
 
   @Option(unit: .days, help: "How many days the certificates are valid.")
-  var days: Int = 365
+  var days: Int = ClusterPlan.usualDays
 
   @Argument(help: ArgumentHelp("The new member.", valueName: "name=host"))
   var words: [String] = []
@@ -116,7 +116,7 @@ struct ClusterRenew: AsyncParsableCommand {
   var dir = "cluster"
 
   @Option(unit: .days, help: "How many days the new certificates are valid.")
-  var days: Int = 365
+  var days: Int = ClusterPlan.usualDays
 
   func run() async throws {
     Output.write(try ClusterFolder(dir, days: days).renew())

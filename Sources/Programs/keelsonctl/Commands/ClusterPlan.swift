@@ -34,7 +34,8 @@ struct ClusterPlan {
 
   private static let membersMax = 9
   private static let days = 1...36_500
-  private static let authorityDays: Int64 = 3_650
+  /// The default validity of certificates, which is that of the Helm chart's. Nothing renews them.
+  static let usualDays = 3_650
 
   init(words: [String], _ options: ClusterBootstrap) throws(Failure) {
     var members: [Member] = []
@@ -59,9 +60,10 @@ struct ClusterPlan {
     guard Self.days.contains(options.days) else {
       throw .badArguments("--days is \(options.days); a number from 1 to 36500 is expected")
     }
-    for path in [options.dir, options.install ?? "", options.dataDir ?? ""]
-    where path.contains(where: { $0 == "\n" || $0 == "'" || $0 == "\"" || $0 == "\\" }) {
-      throw .badArguments("a folder's name has a quotation mark, backslash or line break in it")
+    let texts = [options.dir, options.install, options.dataDir, options.initialClusterToken]
+    if texts.contains(where: { $0?.utf8.contains { $0 < 0x20 } == true }) {
+      throw .badArguments(
+        "a folder's name or the token has a line break or another control character")
     }
     self.members = members
     folder = try absolutePath(options.dir)
@@ -166,7 +168,7 @@ struct ClusterPlan {
     let lines = [
       "Add to \(folder)/\(member.name) what you have changed on the other machines, such as backup settings and keys.",
       "Then add the member to the cluster:",
-      "  \(command(at: endpoints)) member add \(member.name) --peer-urls \(member.peerURL)"
+      "  \(command(at: endpoints)) \(ShellWord.line(["member", "add", member.name, "--peer-urls", member.peerURL]))"
         + " --learner --promote-when-ready",
       "",
     ]
@@ -205,8 +207,9 @@ struct ClusterPlan {
   }
 
   private func authority(_ name: String) throws(CertificateError) -> CertifiedKey {
-    let made = try CertificateIssuer.makeCA(
-      commonName: "keelson \(name)", validSeconds: max(validSeconds, Self.authorityDays * 86_400))
+    // A CA must outlive its certificates, which are issued a moment later.
+    let seconds = max(validSeconds, Int64(Self.usualDays) * 86_400) + 86_400
+    let made = try CertificateIssuer.makeCA(commonName: "keelson \(name)", validSeconds: seconds)
     try CertificateDirectory("\(folder)/pki").write(made, "\(name).crt", "\(name).key")
     return made
   }
@@ -258,9 +261,9 @@ struct ClusterPlan {
       ("ENDPOINTS", member.clientURL), ("CACERT", "\(place)/ca.crt"),
       ("CERT", "\(place)/server.crt"), ("KEY", "\(place)/server.key"),
     ]
-    return pairs.map { "KEELSON_\($0)=\"\($1)\"\n" }.joined()
+    return pairs.map { EnvironmentFile.assignment("KEELSON_" + $0, $1) + "\n" }.joined()
       + "# How keelsonctl connects to this member, in a shell that has read this file.\n"
-      + client.map { "KEELSONCTL_\($0)=\"\($1)\"\n" }.joined()
+      + client.map { EnvironmentFile.assignment("KEELSONCTL_" + $0, $1) + "\n" }.joined()
   }
 
   private static let script = """
@@ -290,8 +293,11 @@ struct ClusterPlan {
 
   /// The start of a keelsonctl command that connects as root.
   private func command(at endpoints: [String]) -> String {
-    "keelsonctl --endpoints \(endpoints.joined(separator: ",")) --cacert \(folder)/client/ca.crt"
-      + " --cert \(folder)/client/root.crt --key \(folder)/client/root.key"
+    ShellWord.line([
+      "keelsonctl", "--endpoints", endpoints.joined(separator: ","),
+      "--cacert", "\(folder)/client/ca.crt", "--cert", "\(folder)/client/root.crt",
+      "--key", "\(folder)/client/root.key",
+    ])
   }
 
   private var startInstructions: [String] {
@@ -300,7 +306,8 @@ struct ClusterPlan {
       let copy = install.map {
         "copy the files in \(folder)/\(member.name) to \($0) on \(member.host), and run there: "
       }
-      lines.append("\(member.name): \(copy ?? "run ")\(place(of: member))/start")
+      lines.append(
+        "\(member.name): \(copy ?? "run ")\(ShellWord.quoted(place(of: member) + "/start"))")
     }
     if install == Self.serviceSettings {
       lines += [
@@ -318,7 +325,7 @@ struct ClusterPlan {
       "To check the cluster:",
       "  \(command(at: members.map(\.clientURL))) endpoint status -o table",
       "On \(members[0].host), you can also use kubectl:",
-      "  kubectl --kubeconfig \(data(of: members[0]))/kube/admin.kubeconfig get namespaces",
+      "  kubectl --kubeconfig \(ShellWord.quoted(data(of: members[0]) + "/kube/admin.kubeconfig")) get namespaces",
       "",
       "Keep \(folder)/pki in a safe place, and not on a member's machine: its keys can sign certificates.",
     ]
