@@ -53,6 +53,7 @@ struct KubeInitCluster: AsyncParsableCommand {
     if let podNetworkCidr, ranges.contains(where: { IPRange(ByteString($0)) == nil }) {
       throw Failure.badArguments("--pod-network-cidr is \"\(podNetworkCidr)\"; a CIDR is expected")
     }
+    if start { try SetupFolder.requireInstalled() }
     try SetupFolder.checkVersions()
     let store = try await KeelsonStore(global, encryption.keys(), for: .unconfirmed)
     let issuer = try await signing.issuer(in: store)
@@ -98,13 +99,13 @@ struct KubeInitCluster: AsyncParsableCommand {
       _ = try Subprocess.output(of: enable, bytesMax: 1 << 20)
     } else {
       Output.writeError(
-        "Start the components, unless they run:\n  \(enable.joined(separator: " "))\n")
+        "Start the components, unless they run:\n  \(ShellWord.line(enable))\n")
     }
 
     let pins = CABundle.publicKeyPins(of: authorities).map { "sha256:" + $0.hexadecimal }
     Output.writeError("On each node, run this before \(token.expiration):\n")
     Output.write(
-      "kubeadm join \(objects.endpoint) --token \(token.text) --discovery-token-ca-cert-hash \(pins.joined(separator: ","))\n"
+      "kubeadm join \(ShellWord.quoted("\(objects.endpoint)")) --token \(token.text) --discovery-token-ca-cert-hash \(pins.joined(separator: ","))\n"
     )
   }
 

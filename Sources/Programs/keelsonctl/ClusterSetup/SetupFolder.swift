@@ -86,6 +86,12 @@ struct SetupFolder {
     }
   }
 
+  /// Throws unless all components are installed. systemd would report their units as started.
+  static func requireInstalled() throws(Failure) {
+    guard let name = components.first(where: { installedPath(of: $0) == nil }) else { return }
+    throw Failure(.error, "\(name) is not in PATH: install it, or leave out --start")
+  }
+
   /// Writes the components' settings and units, and returns the paths of the units.
   func writeUnits(_ network: JoinObjects.Network) throws -> [String] {
     let managerFlags = [

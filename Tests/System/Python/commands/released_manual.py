@@ -78,7 +78,8 @@ def play(steps: list[Step]) -> list[str]:
 
         # None of the caller's variables applies, such as a proxy, a kubeconfig or a cloud's credentials.
         environment = {
-            "PATH": f"{PROGRAMS}:{PEERS}/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME": f"{folder}/home", "TMPDIR": f"{folder}/tmp",
+            "PATH": f"{PROGRAMS}:{PEERS}/bin:{PEERS}/kubernetes/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+            "HOME": f"{folder}/home", "TMPDIR": f"{folder}/tmp",
             "RESULTS": f"{folder}/results", "PEERS": str(PEERS), "AWS_EC2_METADATA_DISABLED": "true", **CLIENT_TIMEOUTS}
         # The kernel ends all processes of the scene with its shell.
         shell = subprocess.run(
