@@ -17,7 +17,8 @@ struct KubeCan: AsyncParsableCommand {
       no, as in 'kubectl auth can-i'.
 
       With the etcd API, the user's groups are by default those of the valid certificates that \
-      'kube users' lists.
+      'kube users' lists. The Kubernetes API does not show those, so there the command says \
+      unknown in place of no, unless you give --group.
       """,
     examples: [
       "keelsonctl kube can ann create deployments -n shop",
@@ -56,7 +57,8 @@ struct KubeCan: AsyncParsableCommand {
     if let warning { Output.writeError("Warning: \(TerminalText.printable(warning))\n") }
 
     let subject = AccessSubject(ByteString(words[0]))
-    let (requester, note) = await target.user(subject, in: group)
+    let user = await target.user(subject, in: group)
+    let requester = user.info
     var access = try await ClusterAccess(source)
     let explanation = try await access.explain(request, by: requester)
     // What cannot be read may be what allows the request.
@@ -65,8 +67,13 @@ struct KubeCan: AsyncParsableCommand {
         .error, TerminalText.printable("cannot read \(access.unseen.joined(separator: "; "))"))
     }
     let lines = explanation.lines.map { TerminalText.printable($0) + "\n" }
+    if !explanation.isAllowed, let doubt = user.doubt {
+      Output.write("unknown\nIf the user is in no group:\n" + lines.map { "  " + $0 }.joined())
+      throw Failure(.error, doubt)
+    }
+
     Output.write((explanation.isAllowed ? "yes\n" : "no\n") + lines.joined())
-    if let note { Output.writeError("Note: \(TerminalText.printable(note))\n") }
+    if let note = user.note { Output.writeError("Note: \(TerminalText.printable(note))\n") }
     if explanation.isAllowed { return }
 
     if group.isEmpty, subject.account == nil {

@@ -13,7 +13,7 @@ struct KubeRights: AsyncParsableCommand {
       name them with --group.
 
       With the etcd API, they are by default those of the valid certificates that 'kube users' \
-      lists.
+      lists. The Kubernetes API does not show those, so there a user needs --group.
       """,
     examples: [
       "keelsonctl kube rights ann --group devs -n shop",
@@ -36,10 +36,13 @@ struct KubeRights: AsyncParsableCommand {
   func run() async throws {
     let subject = try AccessSubject(arguments: words)
     let target = try await review.target(global, namespace: namespace)
-    let (user, note) = await target.user(subject, in: group)
+    let user = await target.user(subject, in: group)
 
-    var report = try await target.access(in: namespace).rights(of: user)
-    if let note { report.notes.append(note) }
+    var report = try await target.access(in: namespace).rights(of: user.info)
+    if let note = user.note { report.notes.append(note) }
+    if user.doubt != nil { report.unseen.append("the rights of the user's groups") }
     review.print(report)
+    // The matrix must not pass for all that the user may do.
+    if let doubt = user.doubt { throw Failure(.error, doubt) }
   }
 }

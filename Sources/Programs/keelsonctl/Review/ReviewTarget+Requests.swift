@@ -44,6 +44,14 @@ extension ReviewTarget {
       let isNamespaced = word == "*" || word == "history" && verb != "recover"
       return (attributes(word, String(group), in: isNamespaced ? namespace : ""), nil, nil)
     }
+    // RBAC can name any resource, but nobody has a right to a misspelt one, which looks like good news.
+    let plurals = ResourceTable.kubernetes.types.map(\.plural)
+    if !word.contains("."), let meant = EditDistance.nearest(ByteString(word), among: plurals).first
+    {
+      throw Failure.badArguments(
+        "there is no kind \"\(word)\"; did you mean \(meant)? For another resource, give RESOURCE.GROUP"
+      )
+    }
     let words = word.split(separator: ".", maxSplits: 1).map(String.init)
     let guess = attributes(words.first ?? word, words.count > 1 ? words[1] : "", in: namespace)
     return (guess, nil, "the store knows no kind \"\(word)\"")

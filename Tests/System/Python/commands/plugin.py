@@ -118,7 +118,7 @@ class Rights(Commands):
         self.assertEqual(ann("history configmap/settings -o table").stdout.count("modified"), 2)
         self.assertIn("1 object exported", ann("export -o out configmaps").stdout)
         self.assertIn("ann", ann("who-can get secrets").stdout)
-        self.assertIn("clusterroles", ann("rights ann").stdout)
+        self.assertIn("clusterroles", ann("rights ann --group system:authenticated").stdout)
         self.assertIn("owner", ann("check-access", code=1).stdout)
         until(lambda: '"resource":"configmaps"' in (self.folder / "audit.log").read_text(), "the audit log")
         self.assertIn("kind: Role", ann("suggest-role ann --audit-log audit.log").stdout)
