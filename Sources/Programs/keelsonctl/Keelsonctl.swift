@@ -14,8 +14,8 @@ struct Keelsonctl: AsyncParsableCommand {
       machine, in /etc/keelson/keelson.env and /etc/default/keelson. KEELSONCTL_MEMBER_SETTINGS \
       names other files, separated by colons. If it is empty, none are read.
 
-      keelsonctl does not use KUBECONFIG. To work with the objects at kubectl's server, use \
-      'kubectl keelson'.
+      While KUBECONFIG names another store, the commands for objects need --endpoints or \
+      --kubeconfig. 'kubectl keelson' always works with kubectl's server.
       """,
     examples: ["keelsonctl --endpoints 127.0.0.1:2379 put greeting hello"],
     version: Version.keelson + (Version.buildNotice.map { "\n" + $0 } ?? ""),

@@ -6,6 +6,8 @@ internal import KeelsonLinuxEnvironment
 struct Session {
   let settings: Settings
   let client: StoreClient
+  /// Whether the command line names the server.
+  let isChosenByFlag: Bool
 
   /// Creates the session, and rejects an output format that the command does not support. `tables`, `messages` and
   /// `fields` state whether it supports the table, protobuf and fields formats.
@@ -14,7 +16,7 @@ struct Session {
   ) throws(Failure) {
     let settings = try Settings(options, environment: Self.environment)
     try settings.format.require(tables: tables, messages: messages, fields: fields)
-    try self.init(settings)
+    try self.init(settings, options.connection)
   }
 
   /// Creates the session of a command that only supports the simple format.
@@ -26,10 +28,11 @@ struct Session {
 
   /// Creates the session of a command that has its own output format.
   init(_ options: ConnectionOptions) throws(Failure) {
-    try self.init(Settings(options, environment: Self.environment))
+    try self.init(Settings(options, environment: Self.environment), options)
   }
 
-  private init(_ settings: Settings) throws(Failure) {
+  private init(_ settings: Settings, _ options: ConnectionOptions) throws(Failure) {
+    isChosenByFlag = options.endpoints != nil || options.discoverySrv != nil
     self.settings = settings
     client = try settings.client(observer: NoLeaderObserver(settings))
     if settings.isDebugging {

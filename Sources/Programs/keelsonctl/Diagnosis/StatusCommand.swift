@@ -33,13 +33,13 @@ struct StatusCommand: AsyncParsableCommand {
       if let client = try kube.client(global) {
         try await ask(client)
       } else {
-        try await ask(Session(global))
+        try await ask(Session.ofObjects(global, toleratesOutage: true))
       }
 
     if format.output != nil {
       Output.write(status.value.indentedJSON + [UInt8(ascii: "\n")])
     } else {
-      Output.write(Bytes(StatusText(status, palette: .standardOutput).text.utf8))
+      Output.write(styled: Bytes(StatusText(status, palette: .standardOutput).text.utf8))
     }
 
     switch status.health {

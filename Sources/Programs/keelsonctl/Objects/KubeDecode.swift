@@ -83,7 +83,7 @@ struct KubeDecode: AsyncParsableCommand {
         in: SnapshotInput(argument: snapshot, .init(skipsHashCheck: skipHashCheck))
       )
     } else {
-      let store = KeelsonStore(try Session(global).client, .none)
+      let store = KeelsonStore(try await Session.ofObjects(global).client, .none)
       let revision = try await revision(at: moment, in: store)
       pairs = try await StoredPair.find(key, isPrefix: prefix, revision: revision, in: store)
     }

@@ -93,7 +93,7 @@ struct KubePreflight: AsyncParsableCommand {
       return
     }
 
-    let client = try Session(global).client
+    let client = try await Session.ofObjects(global).client
     var keys = KeySelection.all
     if try await !Self.mayReadAllKeys(client) {
       Output.write("warning: this user cannot read all keys, which migrate-from needs\n")

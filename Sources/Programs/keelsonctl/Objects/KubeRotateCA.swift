@@ -47,7 +47,7 @@ struct KubeRotateCA: AsyncParsableCommand {
   func run() async throws {
     try words.require(count: 0, or: "kube rotate-ca command takes no arguments")
     if finish, restart { throw Failure.badArguments("--finish and --restart exclude each other") }
-    let session = try Session(global)
+    let session = try await Session.ofObjects(global)
     let cluster = ClusterSession(
       session: session, store: try encryption.store(session.client), isForced: force)
     let outcome = try await Rotation(

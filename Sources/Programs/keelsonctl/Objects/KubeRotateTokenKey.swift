@@ -35,7 +35,7 @@ struct KubeRotateTokenKey: AsyncParsableCommand {
   func run() async throws {
     try words.require(count: 0, or: "kube rotate-token-key command takes no arguments")
     if let keep, keep < 0 { throw Failure.badArguments("--keep is \(keep); a count is expected") }
-    let session = try Session(global)
+    let session = try await Session.ofObjects(global)
     let store = try encryption.store(session.client)
     let new: Bytes
     do throws(IdentityError) { new = try TokenKey.makePrivateKey() } catch {

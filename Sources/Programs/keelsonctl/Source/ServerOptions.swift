@@ -1,8 +1,6 @@
 internal import ArgumentParser
 internal import Glibc
-internal import KeelsonAPIMachinery
 internal import KeelsonClient
-internal import KeelsonDocuments
 internal import KeelsonEncryption
 internal import KeelsonKubernetesConnection
 internal import KeelsonObjectPrinting
@@ -22,8 +20,8 @@ struct KubeconfigOptions: ParsableArguments {
   @Option(valueName: "name", help: "The kubeconfig's context (default: its current one).")
   var context: String?
 
-  /// Returns nil if the command uses the etcd API. keelsonctl ignores `KUBECONFIG`, because scripts
-  /// rely on its default endpoint.
+  /// Returns nil if the command uses the etcd API. `KUBECONFIG` does not select the Kubernetes
+  /// API, because scripts rely on the default endpoint.
   func client(_ global: ConnectionOptions) throws -> APIClient? {
     guard kubeconfig != nil || Plugin.flags != nil else {
       if context != nil { throw Failure.badArguments("--context needs --kubeconfig") }
@@ -77,46 +75,17 @@ enum Change {
 }
 
 extension KeelsonStore {
-  /// Connects to the etcd API. Before a change it names the server, which may not be kubectl's.
+  /// Connects to the etcd API. Before a change it names the server.
   init(_ global: ConnectionOptions, _ keys: EncryptionKeys, for change: Change?) async throws {
     try await self.init(Session(global), keys, for: change)
   }
 
   init(_ session: Session, _ keys: EncryptionKeys, for change: Change?) async throws {
     self.init(session.client, keys)
-    guard let change else { return }
+    try await session.requireStoreOfKubeconfig(keys)
+    if change == nil { return }
     let server = session.settings.endpoints.joined(separator: ",")
     Output.writeError("Using the etcd API at \(server)\n")
-
-    let isUnnamed = session.settings.hasDefaultEndpoint || !MemberSettings.variables.isEmpty
-    guard isUnnamed, Session.environment["KUBECONFIG"]?.isEmpty == false else { return }
-    Output.writeError(
-      "Warning: keelsonctl does not use KUBECONFIG; kubectl and 'kubectl keelson' do\n")
-    if change == .unconfirmed, isatty(STDIN_FILENO) == 1,
-      (try? await isServedByKubeconfig()) != true
-    {
-      try Confirmation.ask("Change the objects at \(server)?", skippedBy: "--endpoints")
-    }
-  }
-
-  /// Returns whether kubectl's server has this store. A restored copy has the same UIDs, so the
-  /// revisions must agree too.
-  private func isServedByKubeconfig() async throws -> Bool {
-    let key = ResourceType.namespaces.key(namespace: nil, name: "kube-system")
-    func read() async throws -> RecordPage {
-      try await records(prefix: key, from: key, limit: 1, revision: .zero)
-    }
-    let client = APIClient(try KubernetesAccess(KubeconfigSelection()), timeoutSeconds: 3)
-    let before = try await read()
-    let list = try await client.send(
-      "GET", "/api/v1/namespaces", query: [("fieldSelector", "metadata.name=kube-system")]
-    ).body
-    let after = try await read()
-    guard let uid = before.records.first.flatMap({ ObjectMetadata($0.value) })?.uid,
-      let revision = Int64(list.string("metadata", "resourceVersion")).map({ Revision($0) })
-    else { return false }
-    return list.list("items").first?.string("metadata", "uid") == uid
-      && before.revision <= revision && revision <= after.revision
   }
 }
 

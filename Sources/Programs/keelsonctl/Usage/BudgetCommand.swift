@@ -30,7 +30,7 @@ struct BudgetTarget: ParsableArguments {
   func keyPrefix(of word: String, _ global: ConnectionOptions) async throws -> Bytes {
     if prefix { return ArgumentText.bytes(word) }
     let keys = try encryption.keys()
-    let source = try await StoreSource.etcd(KeelsonStore(global, keys, for: nil), at: nil)
+    let source = try await StoreSource.etcd(KeelsonStore(Session(global).client, keys), at: nil)
     guard let type = try await source.kinds().table.type(named: ByteString(word)) else {
       throw Failure(.error, "there is no resource \"\(word)\"; for a key prefix, add --prefix")
     }

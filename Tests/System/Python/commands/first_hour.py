@@ -1,7 +1,5 @@
 """What new users meet first. It uses the default ports, so it needs a network namespace of its own."""
 
-import os
-import pty
 import socket
 import unittest
 
@@ -14,27 +12,21 @@ must_run("ip", "link", "set", "lo", "up")
 
 
 class Server(Commands):
-    def on_terminal(self, line, answer, code=0):
-        primary, terminal = pty.openpty()
-        self.addCleanup(os.close, primary)
-        self.addCleanup(os.close, terminal)
-        os.write(primary, answer.encode())
-        return self.command(line, stdin=terminal, code=code).stderr
-
     def test_keelsonctl_names_its_server(self):
         near = self.use(Member(self, "--unsafe-no-fsync", "--listen-client-urls=http://127.0.0.1:2379", name="near").start())
         far = Member(self, "--unsafe-no-fsync", name="far").start()
         del self.environment["KEELSONCTL_ENDPOINTS"]
-        for name in "abcd":
+        for name in "ad":
             self.command(f"kubectl create configmap {name}")
-        self.assertNotIn("[y/N]", self.on_terminal("keelsonctl kube delete configmap a", ""))
+        self.command("keelsonctl kube delete configmap a")
 
+        # A copy of a kubeconfig does not lead keelsonctl to the member's data directory.
         self.use(far)
-        self.assertIn("127.0.0.1:2379? [y/N]", self.on_terminal("keelsonctl kube delete configmap b", "n\n", code=1))
-        self.on_terminal("keelsonctl kube delete configmap b", "y\n")
-        self.assertRegex(self.command("keelsonctl kube delete configmap c").stderr, r"(?s)127\.0\.0\.1:2379.*does not use KUBECONFIG")
+        self.environment["KUBECONFIG"] = str(self.write("far.kubeconfig", far.kubeconfig.read_text()))
+        refused = self.command("keelsonctl kube delete configmap d", code=128)
+        self.assertIn("another store than the etcd API at 127.0.0.1:2379", refused.stderr)
         self.assertEqual(
-            self.on_terminal("keelsonctl kube delete configmap d --endpoints=localhost:2379", ""), "Using the etcd API at localhost:2379\n"
+            self.command("keelsonctl kube delete configmap d --endpoints=localhost:2379").stderr, "Using the etcd API at localhost:2379\n"
         )
         both = self.command(f"keelsonctl kube history configmap d --endpoints={far.endpoint} --kubeconfig={near.kubeconfig}")
         self.assertIn("--endpoints has no effect", both.stderr)
