@@ -174,7 +174,7 @@ function entry({ changes, count, applySet, tooLarge, ...stamp }, filter) {
   const undoable = isUndoable && { first: changes[0].revision, last: stamp.revision, backups: stamp.backups };
   const offer = () => undoable && [
     undoCommand("To undo this change:", undoable, filter),
-    stamp.time && element("p.links", link("changes", { ...filter, since: stamp.time }, "Changes from here on")),
+    stamp.time && element("p.links", link("changes", { ...filter, since: stamp.time.replace(/\.\d+Z$/, "Z") }, "Changes from here on")),
   ];
   const node = count === 1 && !applySet ? change(changes[0], stamp, offer) : batch({ changes, count, applySet, tooLarge }, stamp, offer);
   return Object.assign(node, { undoable });

@@ -216,8 +216,8 @@ private struct KeySelection {
 
     let found = StoredRecord(key: pair.key, value: pair.value, modRevision: record.revision.main)
     return RecordVersion(
-      found, number: pair.version, isCompacted: isCompacted, seconds: time?.seconds,
-      author: record.author)
+      found, number: pair.version, isCompacted: isCompacted,
+      time: time.map { .nanoseconds($0.nanoseconds) }, author: record.author)
   }
 }
 

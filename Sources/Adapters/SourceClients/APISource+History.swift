@@ -33,7 +33,7 @@ extension APISource {
       older += $0
       // The first version before the period is the base of a diff.
       guard let since = selection.since, let oldest = older.last else { return true }
-      return Timestamp.seconds(oldest.string("time")) ?? 0 >= since.components.seconds
+      return ChangeTime.parse(oldest.string("time")) ?? .zero >= since
     }
     if let newest = older.first?.number("revision") {
       items = older.reversed() + items.filter { $0.number("revision") > newest }
@@ -47,7 +47,7 @@ extension APISource {
       try body(
         ObjectVersion(
           found, at: revision, number: item.number("version"),
-          seconds: Timestamp.seconds(item.string("time")), by: ChangeAuthor(item["author"]),
+          time: ChangeTime.parse(item.string("time")), by: ChangeAuthor(item["author"]),
           isCompacted: revision <= compacted))
     }
     return gaps
@@ -72,7 +72,7 @@ extension APISource {
             StoreChange(
               change.string("action"), of: change.string("resource") + "/" + change.string("name"),
               in: change["namespace"]?.string, at: Revision(change.number("revision")),
-              seconds: Timestamp.seconds(entry.string("time")), by: ChangeAuthor(entry["author"]),
+              time: ChangeTime.parse(entry.string("time")), by: ChangeAuthor(entry["author"]),
               isControllerWork: change["byController"] == true))
         }
       }

@@ -28,11 +28,11 @@ package struct EtcdHistory: RecordHistory {
       // Each lookup is a request, and a prefix can have very many old objects and Lease updates.
       let isRoutine = ResourceTable.kubernetes.type(ofKey: record.key).map(ObjectChange.isRoutine)
       let looksUp = keys.contains(record.key) || !isCompacted && isRoutine != true
-      let seconds = looksUp ? try await seconds(of: record.modRevision) : nil
+      let time = looksUp ? try await time(of: record.modRevision) : nil
       let author = looksUp ? try await author(of: record) : nil
       try body(
         RecordVersion(
-          StoredRecord(record), number: record.version, isCompacted: isCompacted, seconds: seconds,
+          StoredRecord(record), number: record.version, isCompacted: isCompacted, time: time,
           author: author))
     }
     let oldVersion = try await oldEtcdVersion()
@@ -117,9 +117,9 @@ package struct EtcdHistory: RecordHistory {
     }
   }
 
-  private func seconds(of revision: Revision) async throws(KeelsonError) -> Int64? {
+  private func time(of revision: Revision) async throws(KeelsonError) -> Duration? {
     guard readsTimes else { return nil }
-    do { return try await client.time(of: revision)?.components.seconds } catch {
+    do { return try await client.time(of: revision) } catch {
       if error.code == .unimplemented { return nil }
       throw error
     }

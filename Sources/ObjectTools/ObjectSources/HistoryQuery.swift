@@ -18,9 +18,9 @@ package struct HistoryQuery {
 
   package init() {}
 
-  package func matches(_ seconds: Int64?, _ author: ChangeAuthor?) -> Bool {
-    if let since, seconds ?? .min < since.components.seconds { return false }
-    if let until, seconds ?? .min > until.components.seconds { return false }
+  package func matches(_ time: Duration?, _ author: ChangeAuthor?) -> Bool {
+    if let since, time ?? .zero < since { return false }
+    if let until, time ?? .zero > until { return false }
     return self.author.map { author?.involves($0) == true } ?? true
   }
 }
@@ -53,20 +53,20 @@ package struct StoreChange {
   package let title: ByteString
   package let namespace: ByteString?
   package let revision: Revision
-  package let seconds: Int64?
+  package let time: Duration?
   package let author: ChangeAuthor?
   /// False if the source cannot tell.
   package let isControllerWork: Bool
 
   package init(
     _ action: ByteString, of title: ByteString, in namespace: ByteString?, at revision: Revision,
-    seconds: Int64?, by author: ChangeAuthor?, isControllerWork: Bool
+    time: Duration?, by author: ChangeAuthor?, isControllerWork: Bool
   ) {
     self.action = action
     self.title = title
     self.namespace = namespace
     self.revision = revision
-    self.seconds = seconds
+    self.time = time
     self.author = author
     self.isControllerWork = isControllerWork
   }

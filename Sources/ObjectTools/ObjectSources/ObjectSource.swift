@@ -165,18 +165,18 @@ package struct ObjectVersion {
   package let revision: Revision
   /// The number of writes since the object was created; 0 for a deletion.
   package let number: Int64
-  /// The Unix time of the write, if it is known.
-  package let seconds: Int64?
+  /// The time since 1970 by which it was written, if that is known.
+  package let time: Duration?
   package let author: ChangeAuthor?
   /// Nil for a deletion.
   package let object: StoredObject?
 
   package init(
-    _ object: StoredObject?, at revision: Revision, number: Int64, seconds: Int64?,
+    _ object: StoredObject?, at revision: Revision, number: Int64, time: Duration?,
     by author: ChangeAuthor?, isCompacted: Bool
   ) {
     self.author = author
-    (self.object, self.revision, self.number, self.seconds) = (object, revision, number, seconds)
+    (self.object, self.revision, self.number, self.time) = (object, revision, number, time)
     change = object == nil ? .deleted : isCompacted ? .existing : number == 1 ? .created : .modified
   }
 }

@@ -90,7 +90,7 @@ package final class StoreSource: ObjectSource {
       try body(
         ObjectVersion(
           record.value.isEmpty ? nil : StoredObject(record, type: object.type),
-          at: record.modRevision, number: version.number, seconds: version.seconds,
+          at: record.modRevision, number: version.number, time: version.time,
           by: version.author, isCompacted: version.isCompacted))
     }
   }
@@ -121,7 +121,7 @@ package final class StoreSource: ObjectSource {
         values[record.key] = record.value
       }
 
-      guard !version.isCompacted, query.matches(version.seconds, author) else { return }
+      guard !version.isCompacted, query.matches(version.time, author) else { return }
       // Once authors are recorded, a modification without one is a status update.
       if hasAuthors, author == nil, version.number > 1, !ObjectChange.isRoutine(type) { return }
 
@@ -140,7 +140,7 @@ package final class StoreSource: ObjectSource {
         StoreChange(
           isDeletion ? "deleted" : version.number == 1 ? "created" : "modified",
           of: type.qualifiedName + "/" + identity.name, in: identity.namespace,
-          at: record.modRevision, seconds: version.seconds, by: author,
+          at: record.modRevision, time: version.time, by: author,
           isControllerWork: isControllerWork))
     }
 

@@ -63,7 +63,8 @@ package struct HistoryReach: Hashable, Sendable, CustomStringConvertible {
 
   /// What `description` says of the history, for a sentence that has named it already.
   package var predicate: String {
-    let time = seconds.map { " (\(Timestamp.text($0)))" } ?? ""
+    // The fraction is unknown, so the next second is the first one that `--at` surely accepts.
+    let time = seconds.map { " (\(Timestamp.text($0 + 1)))" } ?? ""
     return "begins at revision \(oldest)\(time), because \(reason)"
   }
 

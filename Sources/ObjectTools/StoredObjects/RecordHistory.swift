@@ -45,16 +45,16 @@ package struct RecordVersion {
   package var number: Int64
   /// Whether it was written before the last compaction.
   package var isCompacted: Bool
-  /// The Unix time of the write, if it is known.
-  package var seconds: Int64?
+  /// The time since 1970 by which it was written, if that is known.
+  package var time: Duration?
   package var author: ChangeAuthor?
 
   package init(
-    _ record: StoredRecord, number: Int64, isCompacted: Bool, seconds: Int64? = nil,
+    _ record: StoredRecord, number: Int64, isCompacted: Bool, time: Duration? = nil,
     author: ChangeAuthor?
   ) {
     (self.record, self.number, self.author) = (record, number, author)
-    (self.isCompacted, self.seconds) = (isCompacted, seconds)
+    (self.isCompacted, self.time) = (isCompacted, time)
   }
 }
 
@@ -86,6 +86,25 @@ package enum PastMoment: Sendable {
     case .revision(let revision): "--revision \(revision)"
     case .time(_, let text): "\(timeFlag) \(text)"
     }
+  }
+}
+
+/// The time of a change, in the history API and in what commands print.
+package enum ChangeTime {
+  /// The resolution of `text`.
+  package static let resolution = Duration.milliseconds(1)
+
+  /// Formats a time since 1970 with milliseconds. It rounds up, so that `--at` with the result
+  /// includes the change.
+  package static func text(_ time: Duration) -> ByteString {
+    let (seconds, attoseconds) = (time + resolution - .nanoseconds(1)).components
+    let stamp = Timestamp(seconds: seconds, nanoseconds: Int32(attoseconds / 1_000_000_000))
+    return "\(stamp.microText.dropLast(4))Z"
+  }
+
+  /// Parses RFC 3339 into a time since 1970.
+  package static func parse(_ text: ByteString) -> Duration? {
+    Timestamp(text).map { .seconds($0.seconds) + .nanoseconds($0.nanoseconds) }
   }
 }
 

@@ -13,13 +13,13 @@ extension PastMoment {
     if let age = GoSyntax.duration(text), age >= .zero {
       self = .time(now - age, text: text)
     } else if let seconds = Timestamp.seconds(ByteString(text)) ?? Self.today(at: text, now) {
-      guard .seconds(seconds) <= now else {
+      // A change is dated up to a tenth of a second after it was made, and its time may be copied at once.
+      guard .seconds(seconds) <= now + .milliseconds(101) else {
         throw .badArguments("\(flag) \(text) is in the future")
       }
-      // A time without a fraction means the end of that second, so a time from `kube history` selects that version.
       let digits = text.dropFirst(19).prefix { $0 == "." || $0.isNumber }
       let fraction = digits.isEmpty ? nil : GoSyntax.duration("0\(digits)s")
-      self = .time(.seconds(seconds) + (fraction ?? .nanoseconds(999_999_999)), text: text)
+      self = .time(.seconds(seconds) + (fraction ?? .zero), text: text)
     } else {
       throw .badArguments(
         "\(flag) \"\(text)\" is neither a duration such as 10m nor a time such as 2026-01-31T12:00:00Z"
@@ -27,13 +27,12 @@ extension PastMoment {
     }
   }
 
-  /// Parses the start of a period. A time without a fraction includes its whole second.
+  /// Parses the start of a period, and returns the last moment before it. The period includes the
+  /// changes that are printed with that time.
   package init(since text: String) throws(Failure) {
     try self.init(at: text, flag: "--since")
-    if case .time(let time, _) = self,
-      time.components.attoseconds == Duration.nanoseconds(999_999_999).components.attoseconds
-    {
-      self = .time(time - .seconds(1), text: text)
+    if case .time(let time, _) = self {
+      self = .time(time - ChangeTime.resolution, text: text)
     }
   }
 

@@ -114,7 +114,7 @@ struct RestorePlanTests {
     #expect(sample.failure() == "memory has no backups")
     try sample.backup(at: 5)
     try sample.segment(6...7)
-    let range = "revisions 5 to 7, 2026-01-05T00:00:05.000Z to 2026-01-05T00:00:07.000Z"
+    let range = "revisions 5 to 7, 2026-01-05T00:00:05.000Z to 2026-01-05T00:00:07.001Z"
     for point in [
       RestorePoint.revision(Revision(4)), .revision(Revision(8)), .time(SampleArchive.time(4)),
       .time(SampleArchive.time(8)),
@@ -122,9 +122,11 @@ struct RestorePlanTests {
       #expect(sample.failure(point).hasSuffix(range))
     }
 
-    // This is what a command makes of 00:00:07Z.
-    let lastSecond = WallTime(nanoseconds: SampleArchive.time(8).nanoseconds - 1)
-    #expect(try sample.restore(.time(lastSecond)).records.count == 7)
+    // The end of the range can be copied, and no later time is restorable.
+    let printed = WallTime(nanoseconds: SampleArchive.time(7).nanoseconds + 1_000_000)
+    #expect(try sample.restore(.time(printed)).records.count == 7)
+    let later = WallTime(nanoseconds: printed.nanoseconds + 1_000_000)
+    #expect(sample.failure(.time(later)).hasSuffix(range))
   }
 
   @Test("chooses a timeline only if all others have ended before the point")

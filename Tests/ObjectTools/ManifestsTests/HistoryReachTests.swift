@@ -10,7 +10,7 @@ struct HistoryReachTests {
     let dated = HistoryReach(oldest: Revision(9), seconds: 1_800_000_000, cause: .client)
     #expect(
       dated.description
-        == "the history begins at revision 9 (2027-01-15T08:00:00Z), because a client has compacted it"
+        == "the history begins at revision 9 (2027-01-15T08:00:01Z), because a client has compacted it"
     )
     #expect(
       HistoryReach(oldest: .zero, cause: .backup).description

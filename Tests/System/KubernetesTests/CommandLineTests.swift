@@ -17,6 +17,9 @@ struct CommandLineTests {
   @Test("on a member's machine, keelsonctl reads the member's settings")
   func memberSettings() async throws { try await runPythonTests("commands/member_settings") }
 
+  @Test("exit code 0 means that the command did what its words say")
+  func exactness() async throws { try await runPythonTests("commands/exactness") }
+
   @Test("moments, paths and durations have the same forms in all commands")
   func spellings() async throws { try await runPythonTests("commands/spellings") }
 
@@ -60,7 +63,8 @@ struct CommandLineTests {
   func otherServer() async throws { try await runPythonTests("commands/plugin", ["OtherServer"]) }
 
   @Test(
-    "keelsonctl names its server", .enabled(if: Network.isAvailable, "needs network namespaces"))
+    "keelsonctl refuses a KUBECONFIG of another store",
+    .enabled(if: Network.isAvailable, "needs network namespaces"))
   func server() async throws {
     try await runPythonTests(
       "commands/first_hour", ["Server"], wrapper: ["/usr/bin/unshare", "--net"])

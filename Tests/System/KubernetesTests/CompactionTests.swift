@@ -153,14 +153,16 @@ struct CompactionTests {
   @Test("kube history dates a deletion, and kube get reads the state at that time")
   func times() async throws {
     let cluster = try await KubernetesCluster()
-    func now() -> String { Date().formatted(.iso8601) }
+    func now() -> String {
+      Date.ISO8601FormatStyle(includingFractionalSeconds: true).format(Date())
+    }
     func rows() async throws -> [[Substring]] {
       try await cluster.mustControl("kube", "history", "namespace", "shop", "-o", "table").output
         .split(separator: "\n").dropFirst().map { $0.split(separator: " ") }
     }
     try await cluster.mustKubectl("create", "namespace", "shop")
     let created = try await String(rows()[0][3])
-    try await cluster.eventually("the next second begins") { now() > created }
+    try await cluster.eventually("its time has passed") { now() > created }
     let before = now()
     try await cluster.mustKubectl("delete", "namespace", "shop")
     try await cluster.restart(by: SIGKILL)

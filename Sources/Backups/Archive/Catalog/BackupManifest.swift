@@ -136,6 +136,10 @@ extension Timestamp {
 }
 
 extension WallTime {
-  /// RFC 3339 in UTC, with milliseconds.
-  package var text: String { "\(Timestamp(self).microText.dropLast(4))Z" }
+  /// RFC 3339 in UTC, with milliseconds. It rounds up, so that a restore at the printed time
+  /// includes what was written at this one.
+  package var text: String {
+    let later = WallTime(nanoseconds: min(nanoseconds, .max - 999_999) + 999_999)
+    return "\(Timestamp(later).microText.dropLast(4))Z"
+  }
 }

@@ -11,12 +11,8 @@ public enum RestorePoint: Hashable, Sendable {
 }
 
 extension WallTime {
-  /// The earliest moment that a requested time can mean. The last nanosecond of a second stands for all of it,
-  /// because that is how commands read a time without a fraction.
-  fileprivate var earliestMeaning: WallTime {
-    let start = seconds * 1_000_000_000
-    return nanoseconds - start == 999_999_999 ? WallTime(nanoseconds: start) : self
-  }
+  /// The earliest moment that a requested time can mean, because printed times are rounded up.
+  fileprivate var earliestMeaning: WallTime { earlier(by: .nanoseconds(999_999)) }
 }
 
 /// A full backup, and the segments to apply to it, in order.
@@ -40,7 +36,9 @@ public struct RestorePlan: Sendable {
   mutating func append(_ segment: ArchiveSegment) {
     guard let next = end.advanced(by: segment) else { return }
     segments.append(segment)
-    (end, endTime) = (next, max(endTime, segment.time))
+    // A segment's name lacks the rest of its last millisecond.
+    let writtenBy = WallTime(nanoseconds: segment.time.nanoseconds + 999_999)
+    (end, endTime) = (next, max(endTime, writtenBy))
   }
 
   /// Returns the plan that stops at a point, without the segments after it.
@@ -98,10 +96,7 @@ extension TimelineCatalog {
       throw BackupFailure(
         description: "revision \(revision) is not in the archive\(cause)", kind: .notFound)
     case .time(let time):
-      // Ranges are printed in whole milliseconds.
-      func isReached(_ backup: BackupManifest) -> Bool {
-        backup.time.earlier(by: .milliseconds(1)) < time
-      }
+      func isReached(_ backup: BackupManifest) -> Bool { backup.time <= time }
       guard let base = catalog.backups.last(where: isReached) else {
         throw BackupFailure(description: "\(time.text) is before the first backup", kind: .notFound)
       }

@@ -39,7 +39,8 @@ package struct UnseenPeriod: Hashable, Sendable {
   }
 
   package func hides(_ time: WallTime) -> Bool {
-    start.time < time && end.map { time < $0.time } ?? true
+    // The start is printed rounded up to a millisecond, and is the last time that was seen.
+    start.time < time.earlier(by: .nanoseconds(999_999)) && end.map { time < $0.time } ?? true
   }
 
   package var summary: String {

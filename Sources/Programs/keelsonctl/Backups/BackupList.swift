@@ -51,7 +51,7 @@ struct BackupList: AsyncParsableCommand {
     var table = TableText(["BACKUP", "TIME", "REVISION", "SIZE", "SCHEDULE", "KEY"])
     let rows = catalog.backups.map {
       [
-        $0.id, String(Timestamp.text($0.time.seconds)), "\($0.position.revision)",
+        $0.id, $0.time.text, "\($0.position.revision)",
         ByteCount.text($0.storedBytes),
         $0.origin.schedule.isEmpty ? "<manual>" : $0.origin.schedule,
         $0.keyID.isEmpty ? "<none>" : $0.keyID,

@@ -94,12 +94,15 @@ struct Export: AsyncParsableCommand {
     let folder = try ExportFolder(output)
     defer { folder.cleanUp() }
     var (hasReadObject, firstRefusal): (Bool, SourceFailure?) = (false, nil)
+    var hasReadNamespaced = false
     for type in types {
       do {
         let completeness = try await source.forEach(scope.selection(of: type, in: source)) {
           hasReadObject = true
+          hasReadNamespaced = hasReadNamespaced || type.isNamespaced
           try export($0, matching: labels, to: folder, &report)
         }
+        if completeness.lacksUnreadable(in: source) { try completeness.require() }
         if case .partial(let lacking) = completeness {
           report.partialKinds[String(lacking), default: []].append(String(type.qualifiedName))
         }
@@ -112,6 +115,14 @@ struct Export: AsyncParsableCommand {
 
     if let firstRefusal, !hasReadObject { report.fail("no object can be read: \(firstRefusal)") }
     try report.checkComplete()
+
+    let names = KnownNames(source)
+    if !hasReadObject { try await names.requirePrefix() }
+    if !hasReadNamespaced, types.contains(where: \.isNamespaced),
+      let namespace = scope.namespace(in: source)
+    {
+      try await names.requirePresent(namespace: ByteString(namespace))
+    }
     try folder.publish()
     report.print(for: output)
   }

@@ -59,8 +59,11 @@ struct KubeDescribe: AsyncParsableCommand {
       try filter.check(request.type, query.table.schema)
       let all = scope.selection(of: request.type, in: source)
       if request.names.isEmpty {
-        try await source.forEach(all) { if filter.matches($0) { try await describe($0) } }.warn(
-          about: request.type.qualifiedName)
+        let completeness = try await source.forEach(all) {
+          if filter.matches($0) { try await describe($0) }
+        }
+        if completeness.lacksUnreadable(in: source) { try completeness.require() }
+        completeness.warn(about: request.type.qualifiedName)
       }
       for name in request.names {
         let before = count

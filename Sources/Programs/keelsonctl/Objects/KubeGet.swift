@@ -154,17 +154,21 @@ struct KubeGet: AsyncParsableCommand {
     var printer = printer
     var missing: [String] = []
     var leftOut = 0
+    var lacksUnreadable = false
     for request in query.requests {
       for name in request.selectedNames {
         var isFound = false
-        try await source.forEach(scope.selection(of: request.type, named: name, in: source)) {
+        let selection = scope.selection(of: request.type, named: name, in: source)
+        let completeness = try await source.forEach(selection) {
           isFound = true
           if filter.matches($0) {
             try printer.add($0)
           } else if $0.stored.object == nil {
             leftOut += 1
           }
-        }.warn(about: request.type.qualifiedName)
+        }
+        completeness.warn(about: request.type.qualifiedName)
+        lacksUnreadable = lacksUnreadable || completeness.lacksUnreadable(in: source)
         if let name, !isFound {
           missing.append("\(request.type.qualifiedName) \"\(name)\" not found")
         }
@@ -179,7 +183,7 @@ struct KubeGet: AsyncParsableCommand {
     guard missing.isEmpty || ignoreNotFound else {
       throw Failure(.error, missing.joined(separator: "\n"))
     }
-    if printer.unreadable > 0 { throw Failure(.error, "") }
+    if printer.unreadable > 0 || leftOut > 0 || lacksUnreadable { throw Failure(.error, "") }
     if printer.count == 0, printer.isTable, !ignoreNotFound {
       let place = scope.namespace(in: source).map { " in \($0) namespace." } ?? ""
       Output.writeError("No resources found\(place)\n")

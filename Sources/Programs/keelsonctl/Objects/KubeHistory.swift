@@ -111,18 +111,28 @@ struct KubeHistory: AsyncParsableCommand {
     let gaps = try await source.versions(of: object, selection) { version in
       isComplete = count == 0 && version.change == .existing && version.number == 1
       count += 1
-      printer.print(version, isShown: selection.matches(version.seconds, version.author))
+      printer.print(version, isShown: selection.matches(version.time, version.author))
     }
     printer.finish()
     let compacted = gaps.compacted
     unseen.report(since: selection.since, after: compacted)
     if count == 0 {
       gaps.report(of: nil)
+      let names = KnownNames(source, reaching: selection)
+      let similar = await names.suggestion(for: object)
       let limit = ", and the history has no trace of it. It \(gaps.reach.predicate)\(gaps.hint)"
       throw Failure(
-        .error, "\(type.qualifiedName) \"\(name)\" not found" + (compacted == .zero ? "" : limit))
+        .error,
+        "\(type.qualifiedName) \"\(name)\" not found" + (compacted == .zero ? "" : limit) + similar)
     }
-    if printer.count == 0 { Output.writeError("No changes match.\n") }
+    if printer.count == 0 {
+      var scope = selection
+      scope.namespace = type.isNamespaced ? object.namespace : nil
+      if let author = selection.author {
+        try await KnownNames(source, reaching: scope).require(author: author)
+      }
+      Output.writeError("No changes match.\n")
+    }
     gaps.report(of: isComplete ? nil : "versions")
   }
 
@@ -132,23 +142,18 @@ struct KubeHistory: AsyncParsableCommand {
     selection.usesBackups = fromBackups
     selection.omitsControllers = people
 
-    // Times are shown in whole seconds, and the period includes its first and its last.
-    selection.since = try wholeSeconds(of: since, flag: "--since")
-    selection.until = try wholeSeconds(of: until, flag: "--until").map {
-      $0 + .nanoseconds(999_999_999)
-    }
+    selection.since = try time(of: since.map(PastMoment.init(since:))).map { $0 + .nanoseconds(1) }
+    selection.until = try time(of: until.map { try PastMoment(at: $0, flag: "--until") })
     if let since = selection.since, let until = selection.until, until < since {
       throw Failure.badArguments("--until is earlier than --since")
     }
     return selection
   }
 
-  private func wholeSeconds(of text: String?, flag: String) throws -> Duration? {
-    guard let text, case .time(let time, _) = try PastMoment(at: text, flag: flag) else {
-      return nil
-    }
+  private func time(of moment: PastMoment?) throws -> Duration? {
+    guard case .time(let time, _) = moment else { return nil }
     if source.snapshot != nil { throw Failure.badArguments("a snapshot has no times") }
-    return .seconds(time.components.seconds)
+    return time
   }
 
   /// Lists the changes of all objects, or of one kind.
@@ -183,22 +188,22 @@ struct KubeHistory: AsyncParsableCommand {
     let unseen = try await (source as? StoreSource)?.unseenPeriods() ?? []
     var rows: [[ByteString]] = []
     var controllerRows = 0
-    var gaps = try await source.changes(selection) { [selection] change in
-      guard selection.matches(change.seconds, change.author) else { return true }
+    let gaps = try await source.changes(selection) { [selection] change in
+      guard selection.matches(change.time, change.author) else { return true }
       controllerRows += change.isControllerWork ? 1 : 0
-      let seconds = unseen.hideTime(of: change.revision) ? nil : change.seconds
+      let time = unseen.hideTime(of: change.revision) ? nil : change.time
       rows.append([
-        seconds.map(Timestamp.text) ?? "<unknown>", ByteString(change.revision.rawValue),
+        time.map(ChangeTime.text) ?? "<unknown>", ByteString(change.revision.rawValue),
         change.action, change.namespace ?? "-", change.title,
         change.author.cell(isMirrored: !unseen.isEmpty),
       ])
       return rows.count < Self.changesMax
     }
-    if rows.count == Self.changesMax {
-      gaps.warnings.append("only the newest \(rows.count) changes are shown")
-    }
     var layout = TableText(["TIME", "REVISION", "CHANGE", "NAMESPACE", "OBJECT", "AUTHOR"])
     if rows.isEmpty {
+      if gaps.controllerChanges == 0 {
+        try await KnownNames(source, reaching: selection).requireAll()
+      }
       Output.writeError("No changes match.\n")
     } else {
       Output.write(
@@ -218,6 +223,10 @@ struct KubeHistory: AsyncParsableCommand {
     let start = selection.since?.components.seconds ?? .min
     let isCovered = gaps.reach.seconds.map { $0 < start } ?? false
     gaps.report(of: isCovered ? nil : "changes")
+    if rows.count == Self.changesMax {
+      throw Failure(
+        .error, "only the newest \(rows.count) changes are shown; --until shows earlier ones")
+    }
   }
 
   /// Takes a service account also in the short form of the review's commands.
@@ -280,7 +289,7 @@ private struct VersionPrinter {
     // Beside an author, a time from the object would pass for that of the change, even for a recovered object.
     let fallback =
       version.author == nil ? object?.stored.object?.changeTime(isFirst: version.number == 1) : nil
-    let recorded = version.seconds.map(Timestamp.text) ?? fallback
+    let recorded = version.time.map(ChangeTime.text) ?? fallback
     let time = unseen.hideTime(of: version.revision) ? nil : recorded
     var text = ""
     if let object {
@@ -306,7 +315,7 @@ private struct VersionPrinter {
           ByteString(before.text), ByteString(text), oldName: "revision \(before.revision)",
           newName: "revision \(version.revision)")
         let painted = Palette.standardOutput.diff(difference)
-        Output.write(difference.isEmpty ? "(no difference that is shown)\n" : painted)
+        Output.write(styled: difference.isEmpty ? "(no difference that is shown)\n" : painted)
       }
     }
   }

@@ -3,8 +3,10 @@ internal import KeelsonAPIMachinery
 internal import KeelsonAuthorization
 internal import KeelsonClient
 internal import KeelsonDocuments
+internal import KeelsonEncryption
 internal import KeelsonKubernetesConnection
 internal import KeelsonMVCC
+internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonReplicaCore
 internal import KeelsonSnapshotFile
@@ -66,10 +68,21 @@ struct Usage: AsyncParsableCommand {
         throw Failure.badArguments(
           "--snapshot cannot be used with --kubeconfig, --by budget or --by history")
       }
-      return format.print(try Value(json: UsageReport(Self.count(snapshot), query).json))
+      let (table, namespaces) = try Self.count(snapshot)
+      let report = try Value(json: UsageReport(table, query).json)
+      if let name = Self.namespace(ifEmpty: report, parameters), !namespaces.contains(name) {
+        throw KnownNames.unknown("namespace", name, among: namespaces.sorted())
+      }
+      return format.print(report)
     }
     guard let client = try kube.client(global) else {
-      return format.print(try await Session(global).client.usage(parameters))
+      let client = try await Session.ofObjects(global).client
+      let report = try await client.usage(parameters)
+      if let name = Self.namespace(ifEmpty: report, parameters) {
+        let source = try await StoreSource.etcd(KeelsonStore(client, .none))
+        try await KnownNames(source).require(namespace: name)
+      }
+      return format.print(report)
     }
     if !allNamespaces { parameters["namespace"] = namespace ?? client.namespace }
     let (status, report) = try await client.send(
@@ -81,24 +94,41 @@ struct Usage: AsyncParsableCommand {
       let lacksNamespace = status == 403 && parameters["namespace"] == nil
       throw Failure(.error, "\(message)\(lacksNamespace ? "; name a namespace with -n" : "")")
     }
+    if let name = Self.namespace(ifEmpty: report, parameters) {
+      try await KnownNames(APISource(client)).require(namespace: name)
+    }
     format.print(report)
   }
 
-  /// Counts the newest version of each key. It keeps the keys in memory, but no values.
-  private static func count(_ name: String) throws -> UsageTable {
+  /// Returns the namespace that was asked for, if the report has nothing of it.
+  private static func namespace(ifEmpty report: Value, _ parameters: [String: String])
+    -> ByteString?
+  {
+    report.list("groups").isEmpty ? parameters["namespace"].map { ByteString($0) } : nil
+  }
+
+  /// Counts the newest version of each key, and collects the namespaces, also deleted ones. It
+  /// keeps the keys in memory, but no values.
+  private static func count(_ name: String) throws -> (UsageTable, namespaces: Set<ByteString>) {
     var sizes: [Bytes: StorageUsage] = [:]
+    var namespaces: Set<ByteString> = []
+    let namespacePrefix = ResourceType.namespaces.prefix()
     let input = try SnapshotInput(argument: name)
     try input.naming {
       try input.reader().forEachRecord { stored in
         let record = try Record.decode(revision: stored.revision, stored: stored.stored)
         sizes[record.key] = stored.isTombstone ? nil : StorageUsage(record)
+        if record.key.starts(with: namespacePrefix) {
+          namespaces.insert(
+            ByteString(decoding: Bytes(record.key.dropFirst(namespacePrefix.count))))
+        }
         return true
       }
     }
 
     var table = UsageTable()
     for (key, usage) in sizes { unsafe key.withUnsafeBytes { unsafe table.add(usage, at: $0) } }
-    return table
+    return (table, namespaces)
   }
 }
 

@@ -112,7 +112,7 @@ extension Inspection {
         }
         if events.first?.revision.main != revision {
           try endTransaction()
-          stamp = Self.stamp(revision, time.seconds, stored.author)
+          stamp = Self.stamp(revision, .nanoseconds(time.nanoseconds), stored.author)
         }
         let record = try Record.decode(revision: stored.revision, stored: stored.stored)
         events.append(WatchEvent(record: record, previous: nil))
@@ -189,7 +189,7 @@ extension Inspection {
     }
 
     func stamp(_ version: RecordVersion) -> Value {
-      Self.stamp(version.record.modRevision, version.seconds, version.author)
+      Self.stamp(version.record.modRevision, version.time, version.author)
     }
     guard let wanted else {
       let items = try found.reversed().map { try item(Record($0), type, stamp($0)) }

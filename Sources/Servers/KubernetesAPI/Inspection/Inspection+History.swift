@@ -71,13 +71,13 @@ extension Inspection {
   }
 
   func stamp(_ revision: Revision) throws(APIError) -> Value {
-    Self.stamp(
-      revision, context.member.time(of: revision)?.seconds, try context.member.author(of: revision))
+    let time = context.member.time(of: revision).map { Duration.nanoseconds($0.nanoseconds) }
+    return Self.stamp(revision, time, try context.member.author(of: revision))
   }
 
-  static func stamp(_ revision: Revision, _ seconds: Int64?, _ author: ChangeAuthor?) -> Value {
+  static func stamp(_ revision: Revision, _ time: Duration?, _ author: ChangeAuthor?) -> Value {
     Value.object(["revision": .integer(revision.rawValue)])
-      .with("time", seconds.map { .string(Timestamp.text($0)) }).with("author", author?.value)
+      .with("time", time.map { .string(ChangeTime.text($0)) }).with("author", author?.value)
   }
 
   /// The newest revision that the request asks for.

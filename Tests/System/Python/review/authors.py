@@ -219,7 +219,7 @@ class Commands(Case):
             self.assertEqual(self.history("--user", "ann", source), changes)
             self.assertEqual(self.history("secrets", "--since", "1h", "-n", "default", source), changes)
             self.assertIn(f"note: {authors[2]} deleted secret/db\n", cluster.ctl("kube", "recover", "secret/db", "--dry-run", source))
-        self.assertEqual(self.history("--author", "bob", admin), [])
+        self.assertIn('knows the user "bob"', cluster.attempt("kube", "history", "--author", "bob", admin).stderr)
         for period in ["1d", "0d1h"]:
             self.assertEqual(self.history("secrets", "--since", period, "-n", "default", admin), changes)
         self.assertEqual(cluster.attempt("kube", "history", "--since", "1d1", admin).returncode, 128)

@@ -79,7 +79,7 @@ class Sources(Case):
         write("helm", "DELETE", "configmaps/held")
         write(MANAGER, "PUT", "configmaps/held", self.cluster.get(core("configmaps/held")) | {"metadata": {"name": "held"}})
         write("helm", "DELETE", "secrets/release")
-        end = next_second() - 1
+        end = next_second()
         write("kubectl", "DELETE", "configmaps/before")
 
         period = ["-n", "default", f"--since={rfc3339(since)}", f"--until={rfc3339(end)}"]

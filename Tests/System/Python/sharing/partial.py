@@ -112,6 +112,7 @@ class Partial(Case):
         revision = json.loads(cluster.ctl("put", "/registry/configmaps/a/damaged", "?", "-w", "json"))["header"]["revision"]
         past = self.command("kube", "get", "configmaps", "-n", "a", f"--revision={revision}")
         self.assertIn("lacks those that cannot be decoded", past.stderr)
+        self.assertEqual(past.returncode, 1)
 
     def test_a_failure_is_no_denial_and_no_absence(self) -> None:
         cluster = self.start_guarded("Deny", *audit_flags(self.folder))
