@@ -136,10 +136,12 @@ extension Timestamp {
 }
 
 extension WallTime {
-  /// RFC 3339 in UTC, with milliseconds. It rounds up, so that a restore at the printed time
-  /// includes what was written at this one.
-  package var text: String {
-    let later = WallTime(nanoseconds: min(nanoseconds, .max - 999_999) + 999_999)
-    return "\(Timestamp(later).microText.dropLast(4))Z"
+  /// The first whole millisecond at which a restore includes what was written at this time.
+  var roundedUp: WallTime {
+    let later = min(nanoseconds, .max - 999_999) + 999_999
+    return WallTime(nanoseconds: later - later % 1_000_000)
   }
+
+  /// RFC 3339 in UTC, rounded up to milliseconds.
+  package var text: String { "\(Timestamp(roundedUp).microText.dropLast(4))Z" }
 }

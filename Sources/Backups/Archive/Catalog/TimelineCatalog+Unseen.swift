@@ -31,8 +31,8 @@ extension TimelineCatalog {
   package var knownRanges: [KnownRange] {
     var known = ranges.map {
       KnownRange(
-        start: .init($0.base.position.revision, at: $0.base.time),
-        end: .init($0.end.revision, at: $0.endTime))
+        start: .init($0.base.position.revision, at: $0.base.time.roundedUp),
+        end: .init($0.end.revision, at: $0.endTime.roundedUp))
     }
     for period in unseenPeriods {
       known = known.flatMap { $0.removing(period) }

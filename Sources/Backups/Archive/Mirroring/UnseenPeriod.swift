@@ -39,8 +39,7 @@ package struct UnseenPeriod: Hashable, Sendable {
   }
 
   package func hides(_ time: WallTime) -> Bool {
-    // The start is printed rounded up to a millisecond, and is the last time that was seen.
-    start.time < time.earlier(by: .nanoseconds(999_999)) && end.map { time < $0.time } ?? true
+    start.time < time && end.map { time < $0.time } ?? true
   }
 
   package var summary: String {

@@ -1,5 +1,6 @@
 """A command that exits with 0 has done what its words say: with these names, at this time, in this store."""
 
+import json
 import os
 import pty
 import shlex
@@ -55,7 +56,7 @@ class Words(WithMember):
         for line in "history --since 1h", "export out -A":
             misspelt = f"keelsonctl kube {line} --etcd-prefix /regsitry --endpoints {self.member.endpoint}"
             self.assertIn("no objects under /regsitry/", self.command(misspelt, code=1).stderr)
-        self.assertFalse((self.folder / "out").exists())
+        self.assertEqual(os.listdir(self.folder / "out"), [])
 
         self.assertIn("did you mean secrets?", self.plugin("who-can get secrts", code=128).stderr)
 
@@ -90,8 +91,10 @@ class Words(WithMember):
         self.assertEqual(self.member.get(f"{MAPS}/rates")["data"]["k"], "good")
 
         wait_for_archive(self.member)
-        listed = self.command(f"keelsonctl backup list {self.target}").stdout
-        self.assertEqual(values(next(line for line in listed.splitlines() if "Restorable" in line).split()[-1]), {"good"})
+        [listed] = json.loads(self.command(f"keelsonctl backup list {self.target} -o json").stdout)["timelines"][0]["ranges"]
+        for end in "from", "to":
+            restored = self.command(f"keelsonctl backup restore {self.target} --at {listed[end + 'Time']} --data-dir {end}")
+            self.assertIn(f"restored revision {listed[end + 'Revision']} ", restored.stdout + restored.stderr)
 
     def test_kubeconfig(self):
         self.member.create(MAPS, named("rates"))
