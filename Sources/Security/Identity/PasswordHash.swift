@@ -48,10 +48,12 @@ public enum PasswordHash {
   }
 
   /// Verifies a password, and pads a failure to at least the time of `leastCost`, even without a stored hash.
+  ///
+  /// An empty password is no password. etcd's clients can store its hash, but it matches nothing here.
   static func verify(_ password: Bytes, against stored: Bytes?, leastCost: Int) -> Bool {
     // A password with a zero byte is invalid, but must take the same time to fail.
     let tried = password.filter { $0 != 0 }
-    guard let stored, let cost = cost(of: stored) else {
+    guard !tried.isEmpty, let stored, let cost = cost(of: stored) else {
       spend(tried, leastCost)
       return false
     }

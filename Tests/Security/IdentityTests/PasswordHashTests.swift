@@ -31,6 +31,14 @@ struct PasswordHashTests {
     #expect(!PasswordHash.verify(Bytes("other".utf8), against: Bytes(hash.utf8)))
   }
 
+  @Test("no login succeeds with the empty password, even if its hash is stored")
+  func emptyPassword() {
+    let hash = PasswordHash.make([], cost: 4, random: Self.salt)
+    for password in [[], [0]] as [Bytes] {
+      #expect(!PasswordHash.verify(password, against: hash, leastCost: 4))
+    }
+  }
+
   @Test("a malformed hash matches nothing")
   func noHash() {
     let short = Bytes("$2a$04$abc".utf8)

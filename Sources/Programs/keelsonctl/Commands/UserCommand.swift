@@ -42,13 +42,12 @@ struct UserAdd: AsyncParsableCommand {
     try words.require(count: 1, or: "user add command requires user name as its argument")
     let session = try Session(global)
     let (name, password) = try nameAndPassword(words[0])
+    if password == "" {
+      throw Failure.badArguments(
+        "empty password; for a user who logs in only with a certificate, give --no-password")
+    }
     let response = try await session.client.addUser(name, password: password)
     try session.print(.authChange(response.message, "User \(name) created"))
-    if password == "" {
-      Output.writeError(
-        "warning: the password is empty, so anyone can log in as this user; set one with 'keelsonctl user passwd'\n"
-      )
-    }
   }
 
   /// Prompts for the password unless it was given. A password on the command line is visible to other local users.

@@ -46,9 +46,11 @@ struct LoginTests {
       $0.hashedPassword = hash
     }
     try await server.must("Auth/UserAdd", addition, root)
+    try await server.must(
+      "Auth/UserAdd", Etcdserverpb_AuthUserAddRequest.with { $0.name = "joe" }, root)
 
     for user in ["ann", "eve"] { #expect(try await !server.logIn(user, "hashed").isEmpty) }
-    for (user, password) in [("ann", ""), ("eve", ""), ("bob", ""), ("bob", "bob")] {
+    for (user, password) in [("ann", ""), ("joe", ""), ("eve", ""), ("bob", ""), ("bob", "bob")] {
       let error = await #expect(throws: CallStatus.self) { try await server.logIn(user, password) }
       #expect(error?.message.contains("authentication failed") == true, "\(user)")
     }
