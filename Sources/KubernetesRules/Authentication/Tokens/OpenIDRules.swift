@@ -18,6 +18,8 @@ public struct OpenIDRules: Sendable {
   public var groupsClaim = ""
   public var groupsPrefix = ""
   public var requiredClaims: [(name: ByteString, value: ByteString)] = []
+  /// Whether users and groups may have the names that Kubernetes reserves, such as `system:masters`.
+  package var allowsSystemNames = false
   var uidClaim = ""
   /// An expression replaces the corresponding claim and prefix.
   var userExpression: ClaimExpression?
@@ -83,10 +85,23 @@ public struct OpenIDRules: Sendable {
       "username": .string(name),
     ])
     for rule in userRules { try rule.check(mapped) }
+    if !allowsSystemNames { try Self.checkIsUnreserved(name, groups) }
 
     var requester = UserInfo(name, uid: uid, groups: groups)
     requester.setExtra(extra)
     return (requester, end)
+  }
+
+  /// Whoever can name a user or a group at the issuer would otherwise get the rights of an
+  /// administrator, a node or a service account, without any binding.
+  private static func checkIsUnreserved(_ name: ByteString, _ groups: [ByteString])
+    throws(ValidationError)
+  {
+    // Every user of an issuer is in this group anyway.
+    let names = [name] + groups.filter { $0 != "system:authenticated" }
+    guard let reserved = names.first(where: { $0.hasPrefix("system:") }) else { return }
+    throw ValidationError(
+      "the name \(GoText.quoted(reserved)) is reserved; set a prefix, or --allow-oidc-system-names")
   }
 
   /// Reads a number of seconds, which kube-apiserver also accepts as a string.

@@ -15,10 +15,13 @@ struct AuthenticationFile: Sendable {
   let anonymous: AuthenticationConfiguration.Anonymous?
   private let file: FollowedFile
   private let accountIssuers: [String]
+  private let allowsSystemNames: Bool
 
   init?(_ values: FlagValues, besides accountIssuers: [String]) throws(FlagError) {
     guard let file = try FollowedFile(flag: Self.flag, values) else { return nil }
-    try self.init(file.text, of: file, besides: accountIssuers)
+    try self.init(
+      file.text, of: file, besides: accountIssuers,
+      allowsSystemNames: values.flag("allow-oidc-system-names"))
 
     let excluded =
       FlagDefinition.all.map(\.name).filter { $0.hasPrefix("oidc-") }
@@ -28,11 +31,14 @@ struct AuthenticationFile: Sendable {
     }
   }
 
-  private init(_ text: Bytes, of file: FollowedFile, besides accountIssuers: [String])
+  private init(
+    _ text: Bytes, of file: FollowedFile, besides accountIssuers: [String], allowsSystemNames: Bool
+  )
     throws(FlagError)
   {
     self.file = file
     self.accountIssuers = accountIssuers
+    self.allowsSystemNames = allowsSystemNames
     do {
       let configuration = try AuthenticationConfiguration(
         text, besides: accountIssuers.map(ByteString.init))
@@ -41,6 +47,7 @@ struct AuthenticationFile: Sendable {
         var result = OpenIDConfiguration(
           issuer.rules, methods: OpenIDConfiguration.methods,
           trust: try ServerTrust(authorities: issuer.authorities))
+        result.rules.allowsSystemNames = allowsSystemNames
         result.discoveryURL = issuer.discoveryURL
         result.environment = Subprocess.environment
         return result
@@ -51,7 +58,8 @@ struct AuthenticationFile: Sendable {
   /// Applies changes of the file until the server stops. An invalid file changes nothing.
   func follow(for server: KubernetesServer, _ health: MemberHealth, _ logger: Logger) async {
     await file.follow(while: { server.api != nil }) { text throws(FlagError) in
-      let new = try AuthenticationFile(text, of: file, besides: accountIssuers)
+      let new = try AuthenticationFile(
+        text, of: file, besides: accountIssuers, allowsSystemNames: allowsSystemNames)
       guard new.anonymous == anonymous else {
         throw FlagError(description: "a change of anonymous needs a restart")
       }

@@ -5,6 +5,9 @@ extension FlagDefinition {
       "AuthenticationConfiguration file with OIDC issuers, instead of the --oidc flags. Changes apply without a restart."
     ),
     works(
+      "allow-oidc-system-names", .boolean, "false", .apiServer,
+      "Accept OIDC tokens whose user or groups begin with system:, such as system:masters."),
+    works(
       "authentication-token-webhook-config-file", .text, "", .apiServer,
       "Kubeconfig of a webhook that authenticates bearer tokens."),
     works(

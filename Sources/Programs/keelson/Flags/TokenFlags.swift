@@ -98,6 +98,7 @@ enum TokenFlags {
     rules.userClaim = ByteString(values.text("oidc-username-claim"))
     let prefix = values.text("oidc-username-prefix")
     if !prefix.isEmpty { rules.userPrefix = prefix == "-" ? "" : ByteString(prefix) }
+    rules.allowsSystemNames = values.flag("allow-oidc-system-names")
     rules.groupsClaim = ByteString(values.text("oidc-groups-claim"))
     rules.groupsPrefix = ByteString(values.text("oidc-groups-prefix"))
     for claim in values.list("oidc-required-claim") {

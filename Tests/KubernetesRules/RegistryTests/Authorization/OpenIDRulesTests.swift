@@ -38,6 +38,25 @@ struct OpenIDRulesTests {
     #expect(throws: OpenIDRules.ValidationError.self) { try Self.user(#", "roles": [1]"#, groups) }
   }
 
+  @Test("has no name or group that Kubernetes reserves, unless that is allowed")
+  func systemNames() throws {
+    let claims: ByteString =
+      #", "roles": ["x", "system:masters"], "short": "masters", "id": "system:node:a""#
+    let changes: [(inout OpenIDRules) -> Void] = [
+      { $0.groupsClaim = "roles" }, { ($0.groupsClaim, $0.groupsPrefix) = ("short", "system:") },
+      { ($0.userClaim, $0.userPrefix) = ("id", "") },
+    ]
+    for change in changes {
+      #expect(throws: OpenIDRules.ValidationError.self) { try Self.user(claims, change) }
+      _ = try Self.user(claims) {
+        change(&$0)
+        $0.allowsSystemNames = true
+      }
+    }
+    let prefixed = try Self.user(claims) { ($0.groupsClaim, $0.groupsPrefix) = ("roles", "g:") }
+    #expect(!prefixed.isAdministrator)
+  }
+
   @Test("is not authenticated if a claim is missing or differs")
   func refusals() throws {
     let changes: [(inout OpenIDRules) -> Void] = [

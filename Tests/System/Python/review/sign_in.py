@@ -299,6 +299,29 @@ class SignIn(Case):
         self.assertEqual(ours, observe(peer))
 
     @unittest.skipUnless(os.environ.get("COMPARE"), "needs Helm")
+    def test_system_names(self):
+        self.make_keys()
+        staff, robots = self.issuers()
+        staff["claimMappings"]["groups"]["prefix"] = ""
+        del robots["userValidationRules"]
+        self.configure([staff, robots])
+        plain = [self.token("staff", STAFF), self.token("robots", ROBOTS)]
+        reserved = [
+            self.token("staff", STAFF | {"roles": ["system:masters"]}),
+            self.token("robots", ROBOTS | {"teams": "system:nodes"}),
+            self.token("robots", ROBOTS | {"repo": {"owner": "system"}, "sub": "kube-scheduler"}),
+        ]
+        flags = [f"--oidc-issuer-url={self.mock.url}/staff", "--oidc-client-id=kube", f"--oidc-ca-file={self.mock.ca}"]
+        flags.append("--oidc-groups-claim=roles")
+
+        member = Member(self)
+        for settings, issuers, count in ([f"--authentication-config={self.config}"], 2, 3), (flags, 1, 1):
+            for is_allowed in False, True:
+                member.start(*settings, f"--allow-oidc-system-names={is_allowed}")
+                until(lambda issuers=issuers: all(self.user(member, token) for token in plain[:issuers]), "the issuers", 0.5)
+                self.assertEqual([bool(self.user(member, token)) for token in reserved[:count]], [is_allowed] * count)
+                member.process.stop()
+
     def test_chart(self):
         values = self.folder / "values.json"
         values.write_text(json.dumps({"kube": {"oidcIssuers": self.issuers()}}))
