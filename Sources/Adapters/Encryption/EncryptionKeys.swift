@@ -88,11 +88,16 @@ public final class EncryptionKeys: Sendable {
 
   package var isConfigured: Bool { !rules.isEmpty }
 
-  /// A warning for each rule that cannot match anything, which would go unnoticed otherwise.
-  package var warnings: [ByteString] {
-    rules.map(\.resource).filter { $0 != .credentials && !$0.mayExist }.map {
-      "the encryption configuration names the unknown resource '\($0)', which encrypts nothing"
-    }
+  /// Throws if a rule cannot match anything. After a misspelt name, a member would store in clear
+  /// text what it was told to encrypt.
+  package func checkResources() throws(EncryptionError) {
+    let unknown = rules.map(\.resource).filter { $0 != .credentials && !$0.mayExist }
+    if unknown.isEmpty { return }
+    let names = unknown.map { "'\($0)'" as ByteString }.joined(separator: ", ")
+    throw EncryptionError(
+      .configuration,
+      "names an unknown resource, for which nothing would be encrypted: \(names). Correct or remove it"
+    )
   }
 
   /// Returns the contents of a configuration file.

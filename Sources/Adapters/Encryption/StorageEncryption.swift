@@ -20,7 +20,9 @@ public final class StorageEncryption: Sendable {
 
   public init(path: ByteString) throws(EncryptionError) {
     let text = try EncryptionKeys.text(of: path)
-    current = Mutex(try EncryptionKeys(text, path: path))
+    let keys = try EncryptionKeys(text, path: path)
+    try keys.checkResources()
+    current = Mutex(keys)
     (self.path, initialText) = (path, text)
   }
 

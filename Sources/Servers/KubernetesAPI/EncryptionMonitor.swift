@@ -47,11 +47,6 @@ public final class EncryptionMonitor: @unchecked Sendable {
   ) {
     (self.encryption, self.member, self.reloads, self.log) = (encryption, member, reloads, log)
     text = (encryption.initialText, encryption.initialText)
-    logWarnings()
-  }
-
-  private func logWarnings() {
-    for warning in encryption.keys?.warnings ?? [] { log(MemberNotice(.warning, String(warning))) }
   }
 
   /// Runs all checks once. Call it before the Kubernetes API is served, and then every second.
@@ -90,12 +85,12 @@ public final class EncryptionMonitor: @unchecked Sendable {
       guard new != text.loaded, new == text.polled else { return nil }
       let current = encryption.keys ?? .none
       let keys = try EncryptionKeys(new, path: path, replacing: current)
+      try keys.checkResources()
       keys.refresh()
       if let outage = keys.outages.first(where: { !current.outages.contains($0) }) { throw outage }
       // Keys that work are not replaced by keys that do not.
       if encryption.mismatch == nil { try check(keys) }
       encryption.replace(with: keys)
-      logWarnings()
       (text.loaded, failures.reload) = (new, nil)
       return MemberNotice(
         .information, "the encryption configuration is reloaded",

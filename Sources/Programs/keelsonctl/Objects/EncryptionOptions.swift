@@ -36,7 +36,7 @@ struct EncryptionOptions: ParsableArguments {
       let keys = try EncryptionKeys(
         EncryptionKeys.text(of: ByteString(path)), path: ByteString(path))
       keys.refresh()
-      for warning in keys.outages.map(\.description) + keys.warnings {
+      for warning in keys.outages.map(\.description) {
         Output.writeError("warning: \(TerminalText.printable(warning))\n")
       }
       return keys.under(prefix)

@@ -4,7 +4,7 @@ import ipaddress
 import unittest
 from typing import Any
 
-from harness import CRDS, MAPS, PODS, PROGRAMS, RBAC, SERVICES, Case, Client, Member, encryption, must_run, named, pod, service, until
+from harness import CRDS, MAPS, PODS, PROGRAMS, RBAC, SERVICES, Case, Client, Member, encryption, must_run, named, pod, run, service, until
 
 CIDRS = "/apis/networking.k8s.io/v1/servicecidrs"
 
@@ -155,8 +155,11 @@ class Encryption(Case):
     def test_unknown_resources(self) -> None:
         unknown = ["secret", "secrets, configmaps", "deployments", "deployment.apps", "*.app", "a.b.test, c.b.test"]
         known = ["secrets", "events", "deployments.apps", "*.batch", "widgets.example.test"]
-        log = Member(self, encryption(self.folder / "keys", unknown + known, "a")).start().process.log.read_text()
-        self.assertEqual([name for name in unknown + known if f"unknown resource '{name}'" in log], unknown)
+        member = Member(self)
+        refusal = run(PROGRAMS / "keelson", *member.flags, encryption(self.folder / "keys", unknown + known, "a"))
+        self.assertNotEqual(refusal.returncode, 0)
+        self.assertEqual([name for name in unknown + known if f"'{name}'" in refusal.stderr], unknown)
+        member.start(encryption(self.folder / "keys", known, "a"))
 
 
 if __name__ == "__main__":
