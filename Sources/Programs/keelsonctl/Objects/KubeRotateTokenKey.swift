@@ -81,6 +81,12 @@ struct KubeRotateTokenKey: AsyncParsableCommand {
       throw failure("--service-account-key-file is still trusted on \(trusting). \(remedy)")
     }
 
+    if let names = names(where: { $0 == nil }), keep != nil {
+      throw failure(
+        "not confirmed by \(names). A member that runs but is cut off from the leader accepts the"
+          + " deleted keys until it has caught up")
+    }
+
     let older =
       olderKeys == 0
       ? "Older tokens are no longer valid"
