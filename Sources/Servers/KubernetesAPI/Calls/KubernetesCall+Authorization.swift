@@ -210,6 +210,20 @@ extension KubernetesCall {
     }
   }
 
+  /// Returns the creation of the request's namespace, if the user's right comes from that namespace
+  /// and so does not reach back to `revision`.
+  ///
+  /// A filtered list or watch needs no such check, because it ends with each change of its bindings.
+  func namespaceCreation(hiding revision: Revision) -> Revision? {
+    guard !identity.isBypassed, var request = authorization.granted else { return nil }
+    let creation = context.reads.creation(of: request.namespace)
+    guard revision < creation else { return nil }
+
+    // A webhook is not asked. If the right comes from one, the client lists again.
+    request.namespace = ""
+    return context.access.authorizer.allows(request, to: requester) ? nil : creation
+  }
+
   // MARK: Reauthorization
 
   /// Authorizes the request again as of `revision`, and then runs `body` on the event loop. The first decision may have

@@ -37,8 +37,7 @@ final class ReadContext: Sendable {
 
   /// The oldest revision that clients may read.
   ///
-  /// The store keeps more, but RBAC knows only today's permissions: the owner of a re-created namespace must not read
-  /// the Secrets of the former one.
+  /// The store keeps more, but RBAC knows only today's permissions, so a new right would reach far into the past.
   var oldestReadableRevision: Revision {
     revisionWindow.flatMap(member.revision(olderThan:)) ?? .zero
   }

@@ -48,7 +48,12 @@ final class ListHandler: Sendable {
   /// Serves a small list on the event loop, as a get does.
   /// - Parameter latest: the revision to read unless the client has named one. Zero for the current one.
   private func begin(at latest: Revision) {
-    if case .exactly = options.consistency { return scheduleRead(at: latest, mayWait: true) }
+    if case .exactly(let requested) = options.consistency {
+      guard call.namespaceCreation(hiding: requested) == nil else {
+        return call.reject(APIError(reading: .compacted, isContinuation: options.start != nil))
+      }
+      return scheduleRead(at: latest, mayWait: true)
+    }
     guard converter == nil, call.authorization.visibility?.namespaces == nil,
       let (records, count) = query.smallResult(
         in: context, isCheapToEncode: writer.copiesStoredBytes),

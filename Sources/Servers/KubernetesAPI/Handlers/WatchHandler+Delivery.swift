@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonEncoding
 internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesCaches
@@ -17,7 +18,8 @@ extension WatchHandler {
   func deliver(_ events: [WatchEvent], _ revision: Revision) {
     do throws(APIError) {
       if try call.reauthorizeWatch(through: revision) {
-        return hasVisibilityChanged ? fail(.visibilityChanged) : decrypt(events)
+        if let expiry = expiry(before: events) { return fail(expiry) }
+        return decrypt(events)
       }
     } catch { return fail(error) }
     isEncoding = true
@@ -29,10 +31,21 @@ extension WatchHandler {
       // End without an error, so that the client resumes from its last event.
       if case .stopping? = error { return self.end() }
       if let error { return self.fail(error) }
-      if self.hasVisibilityChanged { return self.fail(.visibilityChanged) }
+      if let expiry = self.expiry(before: events) { return self.fail(expiry) }
       self.decrypt(events)
       if self.endsAfterBatch { self.end() } else { self.pump() }
     }
+  }
+
+  /// Returns the error with which an authorized watch must end instead of sending some events.
+  private func expiry(before events: [WatchEvent]) -> APIError? {
+    if hasVisibilityChanged { return .visibilityChanged }
+
+    // A watch that has fallen behind may have got its right back in a new namespace of the same name.
+    guard let first = events.first?.revision.main, first < context.member.store.currentRevision,
+      let creation = call.namespaceCreation(hiding: first)
+    else { return nil }
+    return .expiredWatch(first, oldest: creation)
   }
 
   /// Retries `body` after a delay because the reader queue is full, instead of making the client restart its watch.

@@ -35,6 +35,11 @@ extension WatchHandler {
       if let requested { call.afterReaching(requested, list) } else { call.afterReadBarrier(list) }
     } else if let requested, requested != .zero {
       revision = requested
+      // Even the absence of events would tell something about the earlier namespace.
+      if let creation = call.namespaceCreation(hiding: requested) {
+        call.begin(call.responseHeaders())
+        return fail(.expiredWatch(requested, oldest: creation))
+      }
       let oldest = context.oldestReadableRevision
       if requested < oldest { changes.expired = (requested, oldest) }
       if call.authorization.visibility == nil { return followAfterBacklog() }

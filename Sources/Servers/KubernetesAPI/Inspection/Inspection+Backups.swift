@@ -24,13 +24,16 @@ extension Inspection {
   }
 
   /// Returns a page of the timeline, or of the versions of the object with a key.
-  func historyInBackups(of object: (key: Bytes, type: ResourceType)?) throws(APIError) -> Value {
+  /// - Parameter first: the oldest revision of that object that the user may see.
+  func historyInBackups(of object: (key: Bytes, type: ResourceType)?, from first: Revision = .zero)
+    throws(APIError) -> Value
+  {
     do {
       let (archive, own) = try context.openBackups()
       guard let own else { throw APIError.unavailable("the store has no timeline yet") }
       let catalog = try archive.catalog(of: own)
       guard let (key, type) = object else { return try timeline(in: archive, catalog) }
-      return try versions(of: key, type, in: archive, catalog)
+      return try versions(of: key, type, from: first, in: archive, catalog)
     } catch {
       throw error as? APIError ?? .internalError("the backups cannot be read: \(error)")
     }
@@ -156,7 +159,8 @@ extension Inspection {
 
   /// Reads one full backup and its segments. Returns versions newest first, or with `revision` one change.
   private func versions(
-    of key: Bytes, _ type: ResourceType, in archive: Archive, _ catalog: TimelineCatalog
+    of key: Bytes, _ type: ResourceType, from first: Revision, in archive: Archive,
+    _ catalog: TimelineCatalog
   ) throws -> Value {
     let wanted = try revision("revision")
     let last = try wanted ?? newestRevision()
@@ -170,10 +174,10 @@ extension Inspection {
 
     var (found, bytes) = (Deque<RecordVersion>(), 0)
     // The earlier backup has the times of the versions in this one, so continue at the newest of them.
-    var (next, inBase) = (start < last ? start : nil, RecordVersion?.none)
+    var (next, inBase) = (start < last && start >= first ? start : nil, RecordVersion?.none)
     _ = try BackupHistory(plan, in: archive).forEachVersion(of: [key]) { version in
       let revision = version.record.modRevision
-      if revision > last { return }
+      if revision > last || revision < first { return }
       if revision <= start, start < last {
         (next, inBase) = (revision, version)
         return

@@ -27,12 +27,16 @@ extension Inspection {
     }
     try authorize("get", type, in: namespace, name: name)
     let key = type.key(namespace: namespace, name: name)
-    if usesBackups { return try historyInBackups(of: (key, type)) }
-    if isComplete { return try completeVersions(of: key, type) }
-    guard let revision = try revision("revision") else { return try versions(of: key, type) }
+    let first = firstRevision(above: .zero, of: type, in: namespace, name: name) ?? .zero
+    if usesBackups { return try historyInBackups(of: (key, type), from: first) }
+    if isComplete { return try completeVersions(of: key, type, from: first) }
+    guard let revision = try revision("revision") else {
+      return try versions(of: key, type, from: first)
+    }
 
+    if revision < first { throw .notFound(type, name) }
     let after = try record(key, at: revision)
-    let before = try record(key, at: Revision(revision.rawValue - 1))
+    let before = revision == first ? nil : try record(key, at: Revision(revision.rawValue - 1))
     if before == nil, after == nil { throw .notFound(type, name) }
     // The right to read one object must not reveal who has changed the others.
     let isOwn = context.member.store.hasVersion(of: key, at: revision)
@@ -86,9 +90,11 @@ extension Inspection {
     return try revision("before").map { min(current, Revision($0.rawValue - 1)) } ?? current
   }
 
-  private func versions(of key: Bytes, _ type: ResourceType) throws(APIError) -> Value {
+  private func versions(of key: Bytes, _ type: ResourceType, from first: Revision) throws(APIError)
+    -> Value
+  {
     var (items, next) = ([Value](), try newestRevision())
-    while let record = try record(key, at: next, keysOnly: true) {
+    while next >= first, let record = try record(key, at: next, keysOnly: true) {
       if items.count == KubernetesLimits.inspectionItems {
         return .object(["before": .integer(next.next.rawValue), "items": .array(items)])
       }
@@ -140,7 +146,9 @@ extension Inspection {
   }
 
   /// Returns an object's versions, oldest first, across its deletions.
-  private func completeVersions(of key: Bytes, _ type: ResourceType) throws(APIError) -> Value {
+  private func completeVersions(of key: Bytes, _ type: ResourceType, from first: Revision)
+    throws(APIError) -> Value
+  {
     let (last, compacted) = (try selectedRevision(), context.member.store.compactedRevision)
     var (items, bytes) = ([Value](), 0)
     func add(_ record: Record) throws(APIError) {
@@ -149,10 +157,12 @@ extension Inspection {
     }
 
     let resumed = try revision("continue")
-    if resumed == nil, compacted != .zero, let base = try record(key, at: compacted) {
+    if last < first { throw Self.beforeNamespace(first) }
+    let start = max(compacted, first)
+    if resumed == nil, start != .zero, let base = try record(key, at: start) {
       try add(base)
     }
-    var next = resumed ?? compacted.next
+    var next = max(resumed ?? start.next, first.next)
     while next <= last {
       let slice = try context.member.changes(from: next, through: last)
       for event in slice.events where event.record.key == key { try add(event.record) }
@@ -165,6 +175,10 @@ extension Inspection {
       .withMetadata { $0["continue"] = next <= last ? .string("\(next)") : nil }
   }
 
+  private static func beforeNamespace(_ creation: Revision) -> APIError {
+    APIError(410, "Expired", "the namespace was created later, at revision \(creation)")
+  }
+
   private func pastList(_ type: ResourceType) throws(APIError) -> Value {
     let name = query["object"] ?? ""
     try authorize(name.isEmpty ? "list" : "get", type, in: namespace, name: name)
@@ -172,6 +186,9 @@ extension Inspection {
       throw .badRequest("namespace and object do not identify one of the \(type.plural)")
     }
     let revision = try selectedRevision()
+    if let first = firstRevision(above: revision, of: type, in: namespace, name: name) {
+      throw Self.beforeNamespace(first)
+    }
     let single = name.isEmpty ? nil : KeyRange(type.key(namespace: namespace, name: name))
     guard let keys = single ?? remainingKeys(of: type) else {
       return .object(["items": .array([])])

@@ -145,7 +145,8 @@ extension Inspection {
           ?? (showsAll || !ObjectChange.isRoutine(type)),
         let identity = type.identity(ofKey: key),
         namespace == nil || identity.namespace == namespace,
-        try mayRead(type, in: identity.namespace)
+        try mayRead(type, in: identity.namespace),
+        firstRevision(above: event.revision.main, of: type, in: identity.namespace) == nil
       else { continue }
 
       if hidesBookkeeping, Self.isBookkeeping(event, type, stamp) { continue }
@@ -222,7 +223,9 @@ extension Inspection {
   private func describe(_ applied: AppliedVersion) throws(APIError) -> Value? {
     guard let type = table.type(ofKey: applied.parent),
       let identity = type.identity(ofKey: applied.parent),
-      try mayRead(type, in: identity.namespace, name: identity.name)
+      try mayRead(type, in: identity.namespace, name: identity.name),
+      firstRevision(above: applied.first, of: type, in: identity.namespace, name: identity.name)
+        == nil
     else { return nil }
     return applied.version.with("name", .string(identity.name))
   }

@@ -24,6 +24,8 @@ final class Inspection {
   private(set) var hasFiltered = false
   /// What the response lacks because a webhook with the policy `NoOpinion` has failed.
   private(set) var outageOmission: Value?
+  /// The results of `firstRevision`, by the right that they are about.
+  private var firstRevisions: [AuthorizationAttributes: Revision] = [:]
   private let deadline =
     ContinuousClock.now + .milliseconds(KubernetesLimits.inspectionMilliseconds)
 
@@ -95,6 +97,28 @@ final class Inspection {
     }
     hasFiltered = hasFiltered || name.isEmpty
     return false
+  }
+
+  /// Returns the oldest revision of some objects that the user may see, if that is above `revision`.
+  ///
+  /// A right that comes from a namespace shows nothing of an earlier namespace with its name.
+  func firstRevision(
+    above revision: Revision, of type: ResourceType, in namespace: ByteString?,
+    name: ByteString = ""
+  ) -> Revision? {
+    let object = ObjectReference(type, namespace: namespace, name: name)
+    let creation = context.reads.creation(of: object.authorizationScope)
+    guard revision < creation else { return nil }
+
+    let request = object.access(name.isEmpty ? "list" : "get")
+    if firstRevisions[request] == nil {
+      var everywhere = request
+      everywhere.namespace = ""
+      let rights = [everywhere, InspectionEndpoint.history.attributes(namespace: "")]
+      let isClusterWide = rights.allSatisfy { authorizer.decision(on: $0) == .allowed }
+      firstRevisions[request] = isClusterWide ? .zero : creation
+    }
+    return firstRevisions[request].flatMap { $0 > revision ? $0 : nil }
   }
 
   func revision(_ parameter: ByteString) throws(APIError) -> Revision? {
