@@ -15,9 +15,11 @@ struct KubeUser: AsyncParsableCommand {
     abstract: "Adds a user: writes a kubeconfig, and can bind a role in a namespace.",
     usage: "keelsonctl kube user <name> [-n <namespace> --clusterrole <role>] [options]",
     discussion: """
-      The kubeconfig has a new certificate with the user's name and groups. The command tests it, \
-      and warns if the role lets the user become cluster-admin. To add a role later, run it again: \
-      it keeps the user's kubeconfig.
+      The kubeconfig has a new certificate with the user's name and groups. The command tests it. \
+      To add a role later, run it again: it keeps the user's kubeconfig.
+
+      While the cluster has nodes, it refuses a role that lets the user become cluster-admin, as \
+      edit does in a namespace whose Pod Security level allows privileged pods.
 
       Through the Kubernetes API, it creates and approves a CertificateSigningRequest.
 
@@ -41,6 +43,9 @@ struct KubeUser: AsyncParsableCommand {
 
   @Option(valueName: "name", help: "Bind this Role of the namespace.")
   var role: String?
+
+  @Flag(help: "Bind the role even if it lets the user become cluster-admin.")
+  var allowEscalation = false
 
   @Option(valueName: "name", help: "A group that the user is in; may be repeated.")
   var group: [String] = []
@@ -79,10 +84,10 @@ struct KubeUser: AsyncParsableCommand {
     let enrollment = try await enrollment(changesObjects: binding != nil)
     try await checkNamespace(in: enrollment)
     let plan = try await binding?.plan(in: enrollment)
+    var session = keepsFile ? try await file.existingSession(of: request, in: enrollment) : nil
+    if !allowEscalation { try await plan?.checkEscalation(in: enrollment) }
 
-    let session: UserSession?
     if keepsFile {
-      session = try await file.existingSession(of: request, in: enrollment)
       Self.say("Kept \(file.path), which already works for \(name)")
     } else {
       session = try await issue(request, into: file, by: enrollment, isBound: binding != nil)

@@ -22,6 +22,7 @@ enum FlagTable {
     "allow-undefined-variables", "strict-references",
     "remove-drift", "take-ownership", "allow-other-namespaces", "ignore-pods", "resource-names",
     "indirect", "people",
+    "allow-escalation", "allow-revoked", "allow-unknown",
     "keys-only", "count-only", "print-value-only", "stream", "interactive", "progress-notify",
     "physical", "once", "keys", "cluster", "recursive", "dry-run", "all-namespaces",
     "skip-hash-check", "drop-unknown", "no-password", "detail", "listen", "no-dest-prefix",

@@ -44,7 +44,7 @@ class AtMember(Users):
         for name, run in ("ann", self.plugin), ("bob", self.ctl):
             file = f"{name}.kubeconfig"
             self.command(f"kubectl create namespace {name}")
-            first = run(f"user {name} -n {name} --clusterrole edit --group devs --days 3")
+            first = run(f"user {name} -n {name} --clusterrole edit --group devs --days 3 --allow-escalation")
             self.assertEqual(first.stdout, file + "\n")
             self.assertIn(f"works at 127.0.0.1:{self.member.port}", first.stderr)
             self.assertTrue(self.user_can("create deployments", file))
@@ -64,6 +64,25 @@ class AtMember(Users):
             run(f"user {name} -n shop --role {name}")
             self.assertTrue(self.user_can("get pods/web --subresource log -n shop", file))
             self.assertEqual(self.state()[2], before[2])
+
+    def test_roles_that_lead_to_cluster_admin(self):
+        for name, run in ("ann", self.plugin), ("bob", self.ctl):
+            self.command(f"kubectl create namespace {name}")
+            # A way that the user has already is no reason to open another.
+            run(f"user {name} -n shop --clusterrole edit --allow-escalation")
+            (self.folder / f"{name}.kubeconfig").unlink()
+            self.command(f"kubectl label namespace {name} pod-security.kubernetes.io/enforce=privileged")
+
+            before, line = self.state(), f"user {name} -n {name} --clusterrole edit"
+            refusal = run(line, code=1).stderr
+            self.assertIn(f"{name} can become cluster-admin", refusal)
+            self.assertEqual(self.state(), before)
+            self.command(re.findall("kubectl label .*", refusal)[0])
+            run(line)
+
+        self.command("kubectl create clusterrolebinding robot --clusterrole cluster-admin --serviceaccount ann:default")
+        self.assertIn("No Pod Security level", self.plugin("user carol -n ann --clusterrole edit", code=1).stderr)
+        self.plugin("user carol -n ann --clusterrole view")
 
     def test_slips(self):
         self.plugin("user ann")
