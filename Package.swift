@@ -449,6 +449,13 @@ let package = Package(
         "StoredObjects",
       ]),
     module(
+      "Adapters/Revocation",
+      [
+        "APIMachinery", "Access", "Archive", "Authentication", "Authorization", "Documents",
+        "Encryption", "Environment", "Identity", "MVCC", "Member", "Primitives", "Recovery",
+        "Registry", "ReplicaCore", "Serialization", "SnapshotFile", "StoredObjects",
+      ], settings: unoptimized),
+    module(
       "Adapters/SourceClients",
       [
         "APIMachinery", "Access", "Archive", "Authentication", "Authorization", "Documents",
@@ -525,6 +532,7 @@ let package = Package(
         "KubernetesMetrics", "KubernetesRuntime", "KubernetesWebhooks", "LinuxEnvironment", "MVCC",
         "ManifestRepositories", "Manifests", "Member", "StoredObjects", "ObjectPrinting",
         "ObjectRecovery", "Primitives", "Proxy", "Recovery", "Registry", "ReplicaCore", "Requests",
+        "Revocation",
         "Serialization", "SnapshotFile", "Telemetry", deque,
       ]),
     module(
@@ -582,7 +590,8 @@ let package = Package(
         "Identity", "Jobs", "KeelsonClient", "Kinds", "KubernetesConnection", "LinuxEnvironment",
         "MVCC", "ManifestRepositories", "Manifests", "Member", "StoredObjects", "ObjectPrinting",
         "ObjectSources", "PodBootstrap", "Primitives", "Recovery", "Registry", "ReplicaCore",
-        "Replication", "Requests", "S3", "Serialization", "ServiceRecords", "SnapshotFile",
+        "Replication", "Requests", "Revocation", "S3", "Serialization", "ServiceRecords",
+        "SnapshotFile",
         "SnapshotInput", "SourceClients", "Storage", "StoreMigration", "TakeoverPreflight", "URLs",
         protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),

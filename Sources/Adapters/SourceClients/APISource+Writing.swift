@@ -30,6 +30,12 @@ extension APISource {
       try await send("POST", InspectionEndpoint.recover.rawValue, body: request.value.json))
   }
 
+  /// Has a member revoke a user, and returns the value of its `RevocationReport`.
+  package func revoke(_ user: String, allowsUnknown: Bool) async throws -> Value {
+    let query: Query = ["user": user, "allowUnknown": "\(allowsUnknown)"]
+    return try await send("POST", InspectionEndpoint.revoke.rawValue, query, body: [])
+  }
+
   private func sendApply(_ method: String, _ query: Query, _ body: Bytes) async throws -> Value {
     var query = query
     query["defaultNamespace"] = query["defaultNamespace"] ?? client.namespace

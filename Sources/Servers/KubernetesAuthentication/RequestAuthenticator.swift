@@ -48,7 +48,7 @@ package final class RequestAuthenticator: Sendable {
     }
     certificates = ClientCertificates(store)
     revoked = RevokedCredentials(member.store)
-    accounts = ServiceAccountTokens(configuration.tokenRules, keyring, store, metrics)
+    accounts = ServiceAccountTokens(configuration.tokenRules, keyring, store, revoked, metrics)
     openID = OpenIDIssuers(configuration.openID, log: log)
     webhook = configuration.tokenWebhook.map {
       TokenWebhook($0, apiAudiences: configuration.tokenRules.audiences, log: log)
@@ -207,6 +207,23 @@ package final class RequestAuthenticator: Sendable {
   }
 
   // MARK: Tokens
+
+  /// Returns the makers of the token that a request asks for. May block on disk I/O.
+  /// - Throws: 401 if one of them has been revoked since the request was authenticated.
+  package func makers(of request: HTTPRequest, from sender: UserInfo, as requester: UserInfo)
+    throws(APIError) -> TokenMakers
+  {
+    let token = ConnectionIdentity.at(request.peer).fields(of: request.headers).token ?? ""
+    let credential = JSONWebToken(Bytes(token.utf8), bytesMax: KubernetesLimits.bearerTokenBytes)
+      .flatMap { ServiceAccountClaims($0.claims) }
+    let makers = try TokenMakers(
+      sender: sender, requester: requester,
+      credential: credential?.requester.name == sender.name ? credential : nil, revoked.revocations)
+
+    // A request that has waited for admission must not pass as one from after the revocation.
+    if makers.followRevocation { _ = try reverify(request, from: sender, isFinalAttempt: true) }
+    return makers
+  }
 
   /// Authenticates a token for `audiences`, and waits for the store or the OIDC issuer if necessary.
   /// - Parameter completion: called once, on any thread. A failure means that the token could not be checked.

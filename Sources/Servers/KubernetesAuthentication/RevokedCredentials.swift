@@ -20,7 +20,7 @@ public final class RevokedCredentials: Sendable {
   }
 
   /// A malformed or unreadable record leaves the last revocations in force, so that root can still repair it.
-  private var revocations: StoredRevocations {
+  var revocations: StoredRevocations {
     if let current = cache.current { return current }
     let new = try? cache.refresh { last, records in
       records.first { $0.key == StoredRevocations.key }.map { StoredRevocations($0.value) ?? last }

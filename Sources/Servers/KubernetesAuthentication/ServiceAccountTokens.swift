@@ -23,11 +23,14 @@ final class ServiceAccountTokens: Sendable {
     var revisions: [Revision] = []
     /// The Unix time at which the cached validation expires, even if the bound objects do not change.
     var end = Int64.max
+    /// The generation of the revocations that the token has last passed.
+    var passedRevocations: UInt64?
   }
 
   private let rules: TokenRules
   private let keyring: TokenKeyring
   private let store: DecryptingStore
+  private let revoked: RevokedCredentials
   private let metrics: AuthenticationMetrics
   private let clock = LinuxClock()
   private let verified = TokenVerificationCache<Verified>()
@@ -38,11 +41,12 @@ final class ServiceAccountTokens: Sendable {
 
   init(
     _ rules: TokenRules, _ keyring: TokenKeyring, _ store: DecryptingStore,
-    _ metrics: AuthenticationMetrics
+    _ revoked: RevokedCredentials, _ metrics: AuthenticationMetrics
   ) {
     self.rules = rules
     self.keyring = keyring
     self.store = store
+    self.revoked = revoked
     self.metrics = metrics
   }
 
@@ -98,7 +102,14 @@ final class ServiceAccountTokens: Sendable {
     if let errorMessage = claims.errorMessage(at: now) { return .unauthenticated(errorMessage) }
     let records = cached.requiredKeys.map { store.raw.get($0, in: 0..<$0.count).record }
     let revisions = records.map { $0?.revision.main ?? .zero }
-    if revisions != cached.revisions || now > cached.end {
+    // It is read before the revocations, so that the next request notices a concurrent one.
+    let generation = revoked.generation
+    if revisions != cached.revisions || now > cached.end || generation != cached.passedRevocations {
+      if let errorMessage = claims.errorMessage(after: revoked.revocations) {
+        return .unauthenticated(errorMessage)
+      }
+      cached.passedRevocations = generation
+
       var found: [StoredRecord?] = []
       for (key, record) in zip(cached.requiredKeys, records) {
         let resident = record.flatMap(store.resident)

@@ -220,7 +220,9 @@ struct ObjectServer: MemoryDriver {
     let account = ResourceType.serviceAccounts.key(namespace: path.namespace, name: path.name ?? "")
     let prepared = try tokenRequest.prepared(
       tokenRequest.defaulted(body.object), for: records[account])
-    let grant = try tokenRequest.grant(prepared) { key throws(APIError) in records[key] }
+    let grant = try tokenRequest.grant(prepared, by: TokenMakers()) { key throws(APIError) in
+      records[key]
+    }
     return Outcome(status: 201, received: grant.response(with: "<token>"), warnings: grant.warnings)
   }
 

@@ -32,7 +32,7 @@ struct AccessReviewTests {
     "on a member of its own",
     arguments: [
       "reports", "escalation", "paths", "history", "sign_in", "hardening", "formats", "admission",
-      "custom_resources", "console_data", "authorizers",
+      "custom_resources", "console_data", "authorizers", "revoking", "tenants",
     ])
   func script(_ name: String) async throws { try await runPythonTests("review/" + name) }
 

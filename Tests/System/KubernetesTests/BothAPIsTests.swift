@@ -53,7 +53,7 @@ struct BothAPIsTests {
       watch.output.contains("early")
     }
 
-    #expect(try await control(words("root", "kube revoke ann")).code == 0)
+    #expect(try await control(words("root", "kube revoke ann --allow-unknown")).code == 0)
     #expect(try await control(words("root", "put key late")).code == 0)
     for line in [
       "get key", "put key x", "lease grant 9", "snapshot save \(folder.path)/copy.db",
@@ -104,7 +104,7 @@ struct BothAPIsTests {
 
     let follower = (leader + 1) % 3
     cluster.kill(member: follower)
-    let result = try await control(endpoint + ["kube", "revoke", "ann"])
+    let result = try await control(endpoint + ["kube", "revoke", "ann", "--allow-unknown"])
     #expect(
       result.code == 1 && result.errors.contains("not confirmed by m\(follower).")
         && result.output.isEmpty, "\(result)")

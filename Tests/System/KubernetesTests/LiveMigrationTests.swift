@@ -74,7 +74,7 @@ struct LiveMigrationTests {
     let (source, target) = (try await KubernetesCluster(), try await KubernetesCluster())
     let endpoint = "127.0.0.1:\(source.clientPorts[0])"
     let before = try await target.control("etcdctl", Self.credentials).output
-    _ = try await source.control("keelsonctl", ["kube", "revoke", "ann"])
+    _ = try await source.control("keelsonctl", ["kube", "revoke", "ann", "--allow-unknown"])
     let result = try await target.control("keelsonctl", Self.migration + [endpoint])
     #expect(result.code == 0 && result.errors.contains("keeps its own CA"), "\(result)")
     #expect(try await target.control("etcdctl", Self.credentials).output == before)
@@ -82,7 +82,7 @@ struct LiveMigrationTests {
     try await withServer(.keelson) { empty in
       // In the second round both stores have the same CA.
       for user in ["bob", "eve"] {
-        _ = try await source.control("keelsonctl", ["kube", "revoke", user])
+        _ = try await source.control("keelsonctl", ["kube", "revoke", user, "--allow-unknown"])
         let result = try await empty.control(
           Self.migration + [endpoint], program: try Programs.ours("keelsonctl"))
         #expect(result.code == 0, "\(result)")
@@ -91,7 +91,9 @@ struct LiveMigrationTests {
       }
       // A revocation that only the destination has is not undone.
       let program = try Programs.ours("keelsonctl")
-      #expect(try await empty.control(["kube", "revoke", "joe"], program: program).code == 0)
+      #expect(
+        try await empty.control(["kube", "revoke", "joe", "--allow-unknown"], program: program).code
+          == 0)
       let own = try await empty.control(Self.credentials).output
       let result = try await empty.control(Self.migration + [endpoint], program: program)
       #expect(result.code == 0 && result.errors.contains("keeps its own revocations"), "\(result)")

@@ -1,9 +1,11 @@
 internal import KeelsonDocuments
 public import KeelsonPrimitives
 
-/// The client certificate revocations, as kept in the store.
+/// The revocations of users, as kept in the store.
 ///
 /// A user's certificates are revoked together by their `notBefore` time, so their serial numbers need not be known.
+/// The same entry ends the tokens that the user has made (`TokenMakers`). An entry with the name of a group of service
+/// accounts ends those of their tokens that name no maker.
 public struct StoredRevocations: Hashable, Sendable {
   public static let key = Bytes("/keelson/kubernetes/revocations".utf8)
   public static let usersMax = 10_000
@@ -35,6 +37,31 @@ public struct StoredRevocations: Hashable, Sendable {
   /// Whether these revoke every certificate that `other` revokes.
   public func include(_ other: StoredRevocations) -> Bool {
     other.notBefore.allSatisfy { user, cutoff in (notBefore[user] ?? .min) >= cutoff }
+  }
+
+  /// Adds the revocations of `other`, and returns the names whose cutoff has risen, in order.
+  ///
+  /// It can exceed `usersMax`, because no revocation may be lost.
+  package mutating func merge(_ other: StoredRevocations) -> [ByteString] {
+    let later = other.notBefore.filter { $0.value > notBefore[$0.key] ?? .min }
+    notBefore.merge(later) { $1 }
+    return later.keys.sorted()
+  }
+
+  private static let allAccounts: ByteString = "system:serviceaccounts"
+
+  /// Returns the name of the entry for the service accounts of a namespace, or of all if it is empty.
+  package static func name(ofAccountsIn namespace: ByteString) -> ByteString {
+    namespace.isEmpty ? allAccounts : "\(allAccounts):\(namespace)"
+  }
+
+  package static func isForAccounts(_ name: ByteString) -> Bool {
+    name == allAccounts || name.hasPrefix(allAccounts + ":")
+  }
+
+  func endsUnattributedTokens(in namespace: ByteString, issuedAt seconds: Int64) -> Bool {
+    let cutoffs = [notBefore[Self.allAccounts], notBefore[Self.name(ofAccountsIn: namespace)]]
+    return cutoffs.contains { $0 ?? .min >= seconds }
   }
 
   /// Revokes all of a user's certificates as of `now` (seconds since 1970). Returns false if `usersMax` is reached.

@@ -36,6 +36,8 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   var secret: Reference?
   /// The node that the token is bound to. If `pod` is set, it only names the pod's node and is not a binding.
   var node: Reference?
+  /// Empty in the tokens of kubelets, of Secrets, of kube-apiserver and of earlier releases.
+  var makers = TokenMakers()
   /// Whether this is a legacy token, which is valid as long as its Secret holds it.
   public private(set) var isStored = false
 
@@ -100,6 +102,8 @@ extension ServiceAccountClaims {
     // A malformed binding must invalidate the token, not be ignored.
     for (name, reference) in [("pod", pod), ("secret", secret), ("node", node)]
     where own[name] != nil && reference == nil { return nil }
+    guard let makers = TokenMakers(claims[TokenMakers.claim] ?? .emptyObject) else { return nil }
+    self.makers = makers
   }
 
   public var json: Bytes {
@@ -123,7 +127,7 @@ extension ServiceAccountClaims {
       "aud": .array(audiences.map(Value.string)), "exp": .integer(end), "iat": .integer(start),
       "iss": .string(issuer), "jti": .string(id), Self.own: .object(own), "nbf": .integer(start),
       "sub": .string(UserInfo.name(ofAccount: account.name, in: namespace)),
-    ]).json
+    ]).with(TokenMakers.claim, makers.isEmpty ? nil : makers.value).json
   }
 
   public var requester: UserInfo {
@@ -150,6 +154,21 @@ extension ServiceAccountClaims {
     if seconds - Self.leewaySeconds > end { return "service account token has expired" }
     if seconds + Self.leewaySeconds < start { return "service account token is not valid yet" }
     return nil
+  }
+
+  /// Returns an error message if the revocation of a user has ended the token.
+  package func errorMessage(after revocations: StoredRevocations) -> ByteString? {
+    if revocations.isEmpty { return nil }
+    if let maker = makers.revoked(by: revocations) {
+      return "service account token was made by \(maker), who is revoked"
+    }
+
+    // A token of a Secret or a pod ends with that object.
+    let hasUnknownMaker = makers.isEmpty && !isStored && pod == nil
+    guard hasUnknownMaker, revocations.endsUnattributedTokens(in: namespace, issuedAt: start) else {
+      return nil
+    }
+    return "service account token names no maker, and a user who could have made it is revoked"
   }
 
   /// The storage keys of the objects that the token is bound to, with the service account first.

@@ -5,7 +5,7 @@ internal import KeelsonFieldManager
 internal import KeelsonKinds
 public import KeelsonPrimitives
 public import KeelsonRequests
-public import KeelsonSerialization
+package import KeelsonSerialization
 
 /// Handles the `token` subresource of a ServiceAccount.
 ///
@@ -91,14 +91,15 @@ public struct TokenRequest: Sendable {
 
   /// Decides the claims of the token for a `prepared` request.
   /// - Parameter read: returns the record at a key.
-  public func grant(
-    _ request: Value, read: (Bytes) throws(APIError) -> StoredRecord?
+  package func grant(
+    _ request: Value, by makers: TokenMakers, read: (Bytes) throws(APIError) -> StoredRecord?
   ) throws(APIError) -> Grant {
     var spec = Object(request).spec
     var claims = ServiceAccountClaims(
       issuer: rules.issuers[0], audiences: spec.audiences.strings,
       id: stamp.uniqueIdentifier, start: stamp.seconds, end: 0, namespace: namespace,
       account: .init(name: account, uid: request.metadata.text(\.uid)))
+    claims.makers = makers
     if let boundRef = spec.boundObjectRef { try bind(&claims, to: boundRef, read) }
     var warnings: [ByteString] = []
     var granted = seconds(in: request)

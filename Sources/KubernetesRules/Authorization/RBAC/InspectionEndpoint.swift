@@ -6,6 +6,7 @@ package enum InspectionEndpoint: ByteString, Sendable {
   case search = "/apis/keelson.dev/v1/search"
   case health = "/apis/keelson.dev/v1/health"
   case recover = "/apis/keelson.dev/v1/recover"
+  case revoke = "/apis/keelson.dev/v1/revoke"
   case usage = "/apis/keelson.dev/v1/usage"
 
   /// Returns the right that the route needs, besides those to read the objects in its response.
@@ -18,6 +19,7 @@ package enum InspectionEndpoint: ByteString, Sendable {
     // It skips admission, so the administrator of a namespace must not have it.
     case .recover:
       AuthorizationAttributes("recover", "history", apiGroup: "keelson.dev", version: "v1")
+    case .revoke: AuthorizationAttributes("revoke", "users", apiGroup: "keelson.dev", version: "v1")
     case .search: AuthorizationAttributes("get", path: "/apis")
     case .health: AuthorizationAttributes("get", "health", apiGroup: "keelson.dev", version: "v1")
     case .usage where namespace.isEmpty:

@@ -1,9 +1,11 @@
 internal import ArgumentParser
 internal import KeelsonArchive
+internal import KeelsonEncryption
 internal import KeelsonEnvironment
 internal import KeelsonLinuxEnvironment
 internal import KeelsonMember
 internal import KeelsonPrimitives
+internal import KeelsonRevocation
 
 struct BackupRestore: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -19,6 +21,13 @@ struct BackupRestore: AsyncParsableCommand {
       On a member's machine, the command takes the target, the members, the log directory and the \
       keys from the member's settings. It stops if they do not fit the backup.
 
+      Users who were revoked after the restored moment stay revoked, and a CA or token signing \
+      keys that were replaced stay replaced. Bindings, roles, service accounts and etcd's users \
+      come back as they were, and the command lists those that give access again.
+
+      If the target has lost later changes, or with --allow-revoked, revoked credentials are \
+      valid again. \(RestoreAdvice.repetitionHelp)
+
       \(RestoreAdvice.help)
       """,
     examples: [
@@ -28,6 +37,10 @@ struct BackupRestore: AsyncParsableCommand {
 
   @OptionGroup var source: RestorePointOptions
   @OptionGroup var member: RestoredMemberOptions
+
+  @Flag(help: "Also undo later revocations, and changes of the CA and the token signing keys.")
+  var allowRevoked = false
+
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
@@ -61,8 +74,8 @@ struct BackupRestore: AsyncParsableCommand {
     var options = try member.restoreOptions()
     let (archive, plan) = try source.plan()
     // The flags may have selected the timeline without naming it. Other timelines that cannot be read stop no restore.
-    if let all = try? archive.catalogs(),
-      let own = all.first(where: { $0.timeline == plan.base.timeline }),
+    let all = try? archive.catalogs()
+    if let all, let own = all.first(where: { $0.timeline == plan.base.timeline }),
       let warning = Archive.freshStart(of: own, among: all)
     {
       Output.writeError("warning: \(warning)\n")
@@ -86,11 +99,18 @@ struct BackupRestore: AsyncParsableCommand {
     }
     var level: FeatureLevel?
     let result: RestoreResult
+    let keys = try member.keys()
+    var later: LaterRevocations?
     do {
       defer { meter.clear() }
-      result = try member.create(options) { check in
+      if keepsRevocations {
+        later = try LaterRevocations(
+          after: plan, among: all ?? archive.catalogs(only: plan.base.timeline), in: archive,
+          keys: keys, checkIsRunning: { try TerminationSignals.check() })
+      }
+      result = try member.create(options, keys: keys) { check in
         try reader.restore(to: member.directory, options: options) { source in
-          var source = check.inspecting(source)
+          var source = check.inspecting(later?.keeping(in: source, of: reader) ?? source)
           source.level = {
             level = try archive.level(at: reader.revision, of: plan)
             return level
@@ -108,6 +128,11 @@ struct BackupRestore: AsyncParsableCommand {
         ? "use --revision \(reader.revision.rawValue - 1) for the state before it"
         : "--backup selects another full backup"
       throw Failure(.error, "\(failure); \(hint)")
+    } catch let failure as Failure where later?.keptKeys.isEmpty == false {
+      throw Failure(
+        failure.status,
+        "\(failure.message)\nThe restore includes the later state of the cluster's own keys."
+          + " --allow-revoked restores the earlier one.")
     }
     Output.write(
       "restored revision \(reader.revision) of \(reader.time.text) in timeline \(plan.base.timeline) to \(member.directory), member \(result.member) of cluster \(result.cluster)\n"
@@ -116,6 +141,15 @@ struct BackupRestore: AsyncParsableCommand {
       Output.writeError(
         "warning: this machine's clock is behind the backup; correct it before the member starts\n")
     }
-    member.printAdvice(options, saved, level: level)
+    member.printAdvice(
+      options, saved, level: level, access: later.map { .checked($0) } ?? .unchecked)
+    if all == nil, later != nil {
+      Output.writeError("warning: other timelines cannot be read, so their revocations are lost\n")
+    }
+  }
+
+  /// A pod of the chart has no way to add a flag.
+  private var keepsRevocations: Bool {
+    !allowRevoked && Subprocess.environment["KEELSONCTL_ALLOW_REVOKED"] != "true"
   }
 }

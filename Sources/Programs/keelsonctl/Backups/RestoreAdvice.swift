@@ -1,15 +1,18 @@
 internal import KeelsonMember
+internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
+internal import KeelsonRevocation
 
 /// What a restore prints after its result: the warnings that apply, and the command to run next.
 struct RestoreAdvice {
   /// The part of a restore's help to which the advice refers.
-  static let help = """
-    Credentials that were revoked after the data was saved are valid again. Before clients \
-    connect, repeat each 'kube revoke', 'kube rotate-token-key --keep 0' and 'kube rotate-ca' \
-    since then. Also repeat deletions of ServiceAccounts, token Secrets and RBAC bindings, changes \
-    of roles, changes of etcd's users and passwords, and 'auth enable'.
+  static let repetitionHelp = """
+    Before clients connect, repeat each 'kube revoke', 'kube rotate-token-key --keep 0' and \
+    'kube rotate-ca' since then. Also repeat deletions of ServiceAccounts, token Secrets and RBAC \
+    bindings, changes of roles, changes of etcd's users and passwords, and 'auth enable'.
+    """
 
+  static let help = """
     The store keeps its feature level. If the source records none, it gets the newest: to run an \
     earlier release on it, restore with that release.
     """
@@ -24,6 +27,15 @@ struct RestoreAdvice {
     case flags
   }
 
+  /// What is known of the access that was taken away after the restored moment.
+  enum Access {
+    case unchecked
+    case checked(LaterRevocations)
+  }
+
+  /// The most names that a message lists.
+  private static let namesShown = 20
+
   var directory: String
   var options: RestoreOptions
   var saved: RestoredMembership.Saved
@@ -32,8 +44,9 @@ struct RestoreAdvice {
   var hasInitialCluster = false
   var launcher = Launcher.flags
   var level: FeatureLevel?
+  var access = Access.unchecked
 
-  var text: String { (summary + warnings + nextStep).map { $0 + "\n" }.joined() }
+  var text: String { (summary + warnings + accessLines + nextStep).map { $0 + "\n" }.joined() }
 
   /// Whether the restore has fixed the members. Otherwise the flags of the first start do.
   private var hasDecidedVoters: Bool { options.initialMembers.count > 1 }
@@ -56,17 +69,44 @@ struct RestoreAdvice {
   }
 
   private var warnings: [String] {
-    let revocations =
-      "warning: credentials that were revoked since then are valid again; --help lists what to repeat"
     let mayHaveChanged =
       membership.map { !$0.areFounders($0.flags, of: saved) } ?? (saved.ids.count > 1)
-    guard saved.voters == nil, !hasInitialCluster, mayHaveChanged else { return [revocations] }
+    guard saved.voters == nil, !hasInitialCluster, mayHaveChanged else { return [] }
 
     return [
       "warning: the backup lists no voters, so the members were not checked. If any were ever added or replaced,",
       "  restore again on all machines with the same --initial-cluster. Otherwise one may serve alone.",
-      revocations,
     ]
+  }
+
+  private var accessLines: [String] {
+    guard case .checked(let later) = access else {
+      return [
+        "warning: credentials that were revoked since then are valid again; --help lists what to repeat"
+      ]
+    }
+
+    var lines: [String] = []
+    if !later.users.isEmpty {
+      lines.append(
+        "kept the later revocations of: " + Self.shown(later.users).joined(separator: ", "))
+    }
+    lines += later.keptKeys.map { "kept the later state of \($0)" }
+    if !later.returned.isEmpty {
+      lines.append(
+        "warning: these give access again that was taken away after the restored moment:")
+      lines += Self.shown(later.returned).map { "  " + $0 }
+    }
+    for gap in Self.shown(later.gaps) {
+      lines.append(
+        "warning: revocations in these later changes are lost: \(gap); --help lists what to repeat")
+    }
+    return lines
+  }
+
+  private static func shown(_ names: [ByteString]) -> [String] {
+    let first = names.prefix(namesShown).map { String(TerminalText.printable($0)) }
+    return names.count > namesShown ? first + ["and \(names.count - namesShown) more"] : first
   }
 
   private var isCluster: Bool { (voters ?? saved.voters)?.members.count ?? 1 > 1 }

@@ -128,16 +128,22 @@ struct RestoredMemberOptions: ParsableArguments {
     }
   }
 
-  /// Runs a restore, with a check of the keys, and leaves the files to the member's account.
-  func create(
-    _ options: RestoreOptions, _ body: (KeyCheck) throws -> RestoreResult
-  ) throws -> RestoreResult {
+  /// Returns the keys with which the restored member will read its data; none if they are not to be checked.
+  func keys() throws(Failure) -> EncryptionKeys {
     // A pod of the chart has no way to add a flag.
-    let skips = skipKeyCheck || Subprocess.environment["KEELSONCTL_SKIP_KEY_CHECK"] == "true"
+    if skipKeyCheck || Subprocess.environment["KEELSONCTL_SKIP_KEY_CHECK"] == "true" {
+      return .none
+    }
     // The keys of this machine's member say nothing about a copy for another place.
     let isOwn = MemberEnvironment(of: directory) != nil
-    let environment = isOwn ? Session.environment : Subprocess.environment
-    let check = KeyCheck(skips ? .none : try encryption.keys(environment: environment))
+    return try encryption.keys(environment: isOwn ? Session.environment : Subprocess.environment)
+  }
+
+  /// Runs a restore, with a check of the keys, and leaves the files to the member's account.
+  func create(
+    _ options: RestoreOptions, keys: EncryptionKeys, _ body: (KeyCheck) throws -> RestoreResult
+  ) throws -> RestoreResult {
+    let check = KeyCheck(keys)
     FileModes.restrict()
     do {
       let paths = [directory + "/member", directory + "/member.new"]
@@ -156,12 +162,13 @@ struct RestoredMemberOptions: ParsableArguments {
   }
 
   func printAdvice(
-    _ options: RestoreOptions, _ saved: RestoredMembership.Saved, level: FeatureLevel?
+    _ options: RestoreOptions, _ saved: RestoredMembership.Saved, level: FeatureLevel?,
+    access: RestoreAdvice.Access = .unchecked
   ) {
     let advice = RestoreAdvice(
       directory: directory, options: options, saved: saved, membership: membership,
       hasInitialCluster: initialCluster != nil,
-      launcher: MemberEnvironment(of: directory)?.launcher ?? .flags, level: level)
+      launcher: MemberEnvironment(of: directory)?.launcher ?? .flags, level: level, access: access)
     Output.writeError(advice.text)
 
     // The command has taken the target from the member's settings, so its user may expect their directory too.

@@ -24,6 +24,9 @@ struct SnapshotRestore: AsyncParsableCommand {
       that is newer than the snapshot, you can keep revisions and history with \
       --bump-revision 0 --mark-compacted=false.
 
+      A snapshot knows nothing of later events, so credentials that were revoked after it was \
+      saved are valid again. \(RestoreAdvice.repetitionHelp)
+
       \(RestoreAdvice.help)
 
       Example:
@@ -69,7 +72,7 @@ struct SnapshotRestore: AsyncParsableCommand {
         voters: voters?.list, ids: Set(source.members.map(\.id)), voterIDs: voters?.idsByURLs ?? [:]
       )
       try member.chooseMembers(&options, saved)
-      result = try member.create(options) { check in
+      result = try member.create(options, keys: member.keys()) { check in
         defer { meter.clear() }
         return try DataDirectory.create(
           at: directory, from: check.inspecting(source), options: options)

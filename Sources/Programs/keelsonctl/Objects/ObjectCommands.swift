@@ -37,7 +37,7 @@ enum ObjectCommands {
 
   /// The commands that work on keys and stored values, which the Kubernetes API does not show.
   static let needingEtcdAPI: Set<String> = [
-    "delete", "revoke", "rotate-token-key", "rotate-ca", "decode", "reencrypt", "init-cluster",
+    "delete", "rotate-token-key", "rotate-ca", "decode", "reencrypt", "init-cluster",
     "preflight",
   ]
 

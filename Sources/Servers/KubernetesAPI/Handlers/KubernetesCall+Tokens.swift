@@ -27,7 +27,9 @@ extension KubernetesCall {
     } then: { object, admissionWarnings in
       self.onReaderThread {
         self.rejectingErrors { () throws(APIError) in
-          let grant = try tokenRequest.grant(object) { key throws(APIError) in
+          let makers = try self.context.access.authenticator.makers(
+            of: self.request, from: self.sender, as: self.requester)
+          let grant = try tokenRequest.grant(object, by: makers) { key throws(APIError) in
             try self.context.store.readRecord(key)
           }
           self.respond(with: grant, warnings: decoded.warnings + admissionWarnings)

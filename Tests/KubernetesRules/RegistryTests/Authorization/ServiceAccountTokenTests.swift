@@ -39,7 +39,9 @@ struct ServiceAccountTokenTests {
       #"{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": \#(spec)}"#)
     let account = ResourceType.serviceAccounts.key(namespace: "default", name: "robot")
     let prepared = try order.prepared(order.defaulted(request), for: server.records[account])
-    let grant = try order.grant(prepared) { key throws(APIError) in server.records[key] }
+    let grant = try order.grant(prepared, by: TokenMakers()) { key throws(APIError) in
+      server.records[key]
+    }
     let claims = try #require(ServiceAccountClaims(grant.claims))
     return (claims, grant.response(with: "t"), grant.warnings)
   }

@@ -210,7 +210,7 @@ class RespondToALeak(guide.Guide):
     before = {
         "revoke ann": "kubeconfig ann",
         "delete serviceaccount": "fails kubeconfig ann\nkubeconfig ann-new\ntoken ci",
-        "revoke kubernetes-admin": 'fails token ci\nfor attempt in "${in_backup[@]}"; do echo "$attempt"; $attempt; done',
+        "type=bootstrap": 'fails token ci\nfor attempt in "${in_backup[@]}"; do echo "$attempt"; $attempt; done',
     }
     varying = [r"(?<=Z) +\d+"]
     check = """

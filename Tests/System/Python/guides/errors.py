@@ -68,7 +68,7 @@ STEPS = [
     ("cannot read the TLS file", f"{WITHOUT_ROOT} keelsonctl --cacert other/client/ca.crt --cert other/client/root.crt "
                                  "--key other/client/root.key --endpoints https://127.0.0.1:12379 get key"),
     ("flags cannot be placed before plugin name", f"kubectl {AS_ANN} keelson status"),
-    ("does not work through the Kubernetes API", "kubectl keelson revoke ann"),
+    ("does not work through the Kubernetes API", "kubectl keelson rotate-ca"),
 
     ("cannot list resource", f"kubectl {AS_ANN} get secrets -n default"),
     ("is forbidden: User", f"kubectl keelson user eve {AS_ANN}"),

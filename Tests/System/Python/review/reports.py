@@ -99,11 +99,19 @@ class Reports(Case):
 
     def test_empty_passwords(self):
         cluster = Cluster(self)
-        self.assertIn("anyone can log in", cluster.attempt("user", "add", "ann:").stderr)
+        for words in ["ann:"], ["ann", "--interactive=false"]:
+            self.assertIn("--no-password", cluster.attempt("user", "add", *words).stderr)
+        self.assertEqual(cluster.ctl("user", "list"), "")
         self.assertEqual(cluster.attempt("user", "add", "bob:secret").stderr, "")
         self.assertEqual(cluster.attempt("user", "passwd", "bob", "--interactive=false").returncode, 128)
         command = [PROGRAMS / "keelsonctl", "user", "passwd", "bob", "--interactive=false"]
         self.assertEqual(run(*command, stdin="\r\n", environment=cluster.environment).returncode, 128)
+
+        # Other clients can still store one.
+        self.assertEqual(cluster.etcd("/v3/auth/user/add", {"name": "eve", "password": ""}).status, 200)
+        cluster.enable_etcd_authentication()
+        for name, password, status in ("eve", "", 400), ("bob", "secret", 200):
+            self.assertEqual(cluster.etcd("/v3/auth/authenticate", {"name": name, "password": password}).status, status)
 
     def test_users_and_their_requests(self):
         cluster = Cluster(self, *audit_flags(self.folder))
@@ -128,7 +136,7 @@ class Reports(Case):
 
         self.assertIn('did you mean "carol"?', cluster.attempt("kube", "revoke", "carl").stderr)
         self.assertRegex(cluster.attempt("kube", "revoke", "carol").stderr, r"^Warning: the user's tokens stay valid: .* token file.*\n$")
-        self.assertIn("those of the service account", cluster.attempt("kube", "revoke", "system:serviceaccount:default:default").stderr)
+        self.assertIn("keeps its own tokens", cluster.attempt("kube", "revoke", "system:serviceaccount:default:default").stderr)
         self.assertRegex(cluster.ctl("kube", "users"), "carol +devs +revoked")
         self.assertIn("has a new admin.kubeconfig", cluster.ctl("kube", "revoke", "kubernetes-admin"))
         self.assertNotIn(cluster.token, cluster.kubeconfig.read_text())

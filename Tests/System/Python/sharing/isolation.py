@@ -254,7 +254,7 @@ class Isolation(Case):
         world.expect("a key can be rotated", result.returncode == 0, result.stderr)
 
     def revoke(self):
-        result = self.world.cluster.attempt("kube", "revoke", self.name("former"))
+        result = self.world.cluster.attempt("kube", "revoke", self.name("former"), "--allow-unknown")
         self.world.expect("a user can be revoked", result.returncode == 0, result.stderr)
 
     def hoard_versions(self):

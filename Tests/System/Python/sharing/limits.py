@@ -309,7 +309,7 @@ class Applies(Limits):
         self.assertEqual(self.cluster.status(f"{MAPS}/other", "PATCH", {"data": {"a": "y"}}), 500)
         self.assertEqual(self.cluster.status(f"{MAPS}/held-0", "PATCH", {"data": {"a": "y"}}), 500)
         self.delete_in_steps(self.cluster, f"{MAPS}/other")
-        self.cluster.ctl("kube", "revoke", "carol")
+        self.cluster.ctl("kube", "revoke", "carol", "--allow-unknown")
         self.assertIn("NOSPACE", self.cluster.ctl("alarm", "list"))
 
 

@@ -1,0 +1,33 @@
+package import KeelsonDocuments
+package import KeelsonPrimitives
+
+/// What a stored revocation has ended, and what it could not end.
+package struct RevocationReport: Sendable {
+  package var revision: Revision
+  /// The revision at which the administrator has got a new token, if so.
+  package var tokenRevision: Revision?
+  /// The namespaces in which the tokens that name no maker have ended. An empty one stands for all.
+  package var namespaces: [ByteString] = []
+  /// What may still let the user in, each with its remedy.
+  package var remaining: [ByteString] = []
+  /// The members that have not confirmed the revocation.
+  package var unconfirmed: [ByteString] = []
+
+  init(revision: Revision) { self.revision = revision }
+
+  package init(_ value: Value) {
+    revision = Revision(value.number("revision"))
+    tokenRevision = value["tokenRevision"]?.integerValue.map { Revision($0) }
+    namespaces = value.list("namespaces").compactMap(\.string)
+    remaining = value.list("remaining").compactMap(\.string)
+    unconfirmed = value.list("unconfirmed").compactMap(\.string)
+  }
+
+  package var value: Value {
+    .object([
+      "namespaces": .array(namespaces.map(Value.string)),
+      "remaining": .array(remaining.map(Value.string)),
+      "revision": .integer(revision.rawValue), "unconfirmed": .array(unconfirmed.map(Value.string)),
+    ]).with("tokenRevision", tokenRevision.map { .integer($0.rawValue) })
+  }
+}
