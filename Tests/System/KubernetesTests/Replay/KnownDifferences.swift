@@ -55,6 +55,22 @@ struct KnownDifference {
         Place("POST /apis/apiextensions.k8s.io/v1/customresourcedefinitions", "status")
       ]),
     KnownDifference(
+      what: "an OIDC token whose user or group begins with `system:` is refused",
+      reason: "whoever names groups at the issuer could become an administrator",
+      test: ("System/Python/review/sign_in.py", "test_system_names")),
+    KnownDifference(
+      what: "a service account token names the users who made it, unless a kubelet did",
+      reason: "`revoke` ends it with them",
+      test: ("System/Python/review/revoking.py", "test_tokens_end_with_their_maker")),
+    KnownDifference(
+      what: "a user whose right comes from a namespace gets 410 for revisions before its creation",
+      reason: "they hold the objects of an earlier namespace with that name",
+      test: ("System/Python/review/tenants.py", "test_lists_watches_and_history")),
+    KnownDifference(
+      what: "an EncryptionConfiguration that names an unknown resource is refused",
+      reason: "a misspelt name would leave Secrets in clear text",
+      test: ("System/Python/replacement/settings.py", "test_unknown_resources")),
+    KnownDifference(
       what: "CRDs are stored as `apiextensions.k8s.io/v1`, not as `v1beta1`",
       reason: "kube-apiserver reads both",
       test: ("System/Python/review/custom_resources.py", "test_a_crd_is_stored_as_v1")),
