@@ -711,7 +711,7 @@ let package = Package(
         "APIMachinery", "Admission", "Authentication", "Authorization", "Certificates", "Documents",
         "EtcdAPI", "HTTPServer", "HTTPTransport", "Jobs", "KubernetesAPI",
         "KubernetesAuthentication", "MVCC", "Member", "Primitives", "ProcessHarness", "Registry",
-        "ReplicaCore", "ServiceRecords", "Telemetry", "keelson",
+        "Archive", "ReplicaCore", "ServiceRecords", "Telemetry", "keelson",
         .product(name: "Logging", package: "swift-log"),
       ]),
     tests(

@@ -49,8 +49,11 @@ function backups(archive) {
   const restorable = archive.timelines.filter(({ ranges }) => ranges.length).sort((left, right) => right.current - left.current);
   const drills = archive.timelines.flatMap((each) => each.drills).sort((left, right) => right.time.localeCompare(left.time));
   const result = ({ passed }) => (passed ? badge("passed", "healthy") : badge("failed", "error"));
+  const times = restorable.length ? element("div.card", restorable.map(timeline)) : state("Nothing can be restored yet");
+  if (archive.local) return [times, element("p.muted", "These backups are local. They survive the member’s disk only with --backup-target.")];
+
   return [
-    restorable.length ? element("div.card", restorable.map(timeline)) : state("Nothing can be restored yet"),
+    times,
     element("h2", "Restore drills"),
     drills.length ? table(["Time", "Result"], drills.slice(0, DRILLS_MAX).map((drill) => [time(drill.time), result(drill)])) : state("No drill has run yet"),
   ];

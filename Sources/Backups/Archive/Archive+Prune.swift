@@ -160,7 +160,7 @@ extension Archive {
       case .unseen(let period):
         // A full backup can outlive its changes, and a catalog may have read only the newest ones.
         period.end.map { $0.revision < oldest } ?? false
-      case .withdrawn, .shared: false
+      case .withdrawn, .shared, .newStore: false
       }
     }
     try delete(obsolete.map { $0.name(in: catalog.timeline) })

@@ -153,10 +153,6 @@ package final class StoreSource: ObjectSource {
     of key: Bytes, _ query: HistoryQuery, _ body: (RecordVersion) throws -> Void
   ) async throws -> HistoryGaps {
     guard let history else { throw SourceFailure("manifests have no history") }
-    if query.usesBackups {
-      throw SourceFailure(
-        "--from-backups needs --kubeconfig; --backup-target reads a backup directly")
-    }
     if let readArchivedVersions { return try readArchivedVersions(key, query.since, body) }
 
     let last = traits.moment == nil ? .zero : revision

@@ -1,22 +1,37 @@
+internal import KeelsonEnvironment
 internal import KeelsonEtcdAPI
 internal import KeelsonJobs
+internal import KeelsonLinuxEnvironment
 internal import KeelsonMember
 internal import KeelsonPrimitives
 internal import KeelsonReplicaCore
 internal import Logging
 
-/// Reports a member that lacks the key of its backups, and hands its leadership to one that has it.
+/// Reports the problems of a member's backups. A member that lacks their key hands its leadership to one that has it.
 struct ArchiveSupervisor {
   let member: Member
-  let job: ArchiveJob
+  let jobs: BackgroundJobs
+  let flags: BackupFlags
   let health: MemberHealth
   let logger: Logger
+
+  /// How long a loss is reported. The full backup that follows it does not bring the lost moments back.
+  private static let gapSeconds: Int64 = 3_600
+  private static let unencrypted = Problem(
+    .backupsUnencrypted, .error, "the backups are not encrypted",
+    advice: "Whoever can read the backup target has all Secrets. Give all members a"
+      + " --backup-key-file, or else --allow-unencrypted-backups.")
 
   func run() async throws {
     var handover = LeaderHandover(member: member.id)
     while !health.isReported(.shuttingDown) {
-      let error = job.keyProblem
-      health.report([error.map(Self.problem)], from: .backups)
+      let error = jobs.archive?.keyProblem
+      let isUnencrypted = error == nil && flags.missingKey != nil
+      let problems: [Problem?] = [
+        error.map(Self.problem), isUnencrypted ? Self.unencrypted : nil,
+        jobs.local.problem.map(Self.localProblem),
+      ]
+      health.report(problems + targetProblems, from: .backups)
 
       if error == nil {
         handover = LeaderHandover(member: member.id)
@@ -38,12 +53,37 @@ struct ArchiveSupervisor {
       details: [.init("error", error)])
   }
 
+  /// What the leader has found in the target, although its uploads work.
+  private var targetProblems: [Problem?] {
+    guard let status = jobs.archive?.status, status.isActive else { return [] }
+    let gap = Problem(
+      .archiveGap, .warning, "backups were lost in the last hour",
+      advice: "keelsonctl backup list shows what can be restored. The leader’s log has the cause.")
+    let upkeep = Problem(
+      .archiveUpkeepFails, .warning, "the backups cannot be checked, merged or expired",
+      advice: "The leader’s log has the reason, such as too little space for a restore drill.")
+
+    let hasGap = LinuxClock().wallTime().seconds - status.lastLossSeconds < Self.gapSeconds
+    let error = status.checkProblem ?? status.mergeProblem ?? status.retentionProblem
+    return [hasGap ? gap : nil, error != nil && status.problem == nil ? upkeep : nil]
+  }
+
+  private static func localProblem(_ error: String) -> Problem {
+    Problem(
+      .localArchiveStopped, .warning, "changes are not added to the local archive",
+      advice: "Free space on the member's disk, or give all members a --backup-target. The"
+        + " member’s log has the error.",
+      details: [.init("error", error)])
+  }
+
   /// The members that have the key. The controllers matter more, so a member that runs them keeps the leadership
   /// from one that does not.
   private var peers: [LeaderHandover.Peer] {
     let isRegistered = member.isRegistered(member.id)
     return member.connectedVoters
-      .filter { job.hasTimelineKey($0) && (!isRegistered || member.isRegistered($0)) }
+      .filter {
+        jobs.archive?.hasTimelineKey($0) == true && (!isRegistered || member.isRegistered($0))
+      }
       .map { .init(id: $0, isRegistered: true) }
   }
 }

@@ -10,22 +10,26 @@ internal import KeelsonTelemetry
 
 /// The backup jobs of a member, and the controller that shows them as objects.
 struct BackgroundJobs: Sendable {
-  private let snapshots: BackupJob
+  /// The job for `--backup-target`.
   let archive: ArchiveJob?
+  let local: LocalArchive
   let mirrorLag: MirrorLag
   private let objects: JobObjectController?
 
   init(
-    _ flags: BackupFlags, of member: Member, _ services: EtcdServices, metrics: MetricRegistry,
-    log: @escaping @Sendable (MemberNotice) -> Void
+    _ flags: BackupFlags, of member: Member, _ local: LocalArchive, _ services: EtcdServices,
+    metrics: MetricRegistry, log: @escaping @Sendable (MemberNotice) -> Void
   ) throws {
-    snapshots = BackupJob(flags.snapshots, of: member, log: log)
+    self.local = local
+    if let settings = flags.archive {
+      TargetRecord(in: settings.directory).update(to: flags.target)
+    }
     archive = try flags.archive.map { try ArchiveJob($0, of: member, log: log) }
     objects =
       flags.hasJobObjects
       ? JobObjectController(archive, defaults: flags.defaults, of: member, log: log) : nil
     mirrorLag = MirrorLag(member: member, services: services)
-    snapshots.record.register(in: metrics)
+    local.register(in: metrics)
     ArchiveJob.register(archive, in: metrics)
     mirrorLag.register(in: metrics)
 
@@ -39,23 +43,20 @@ struct BackgroundJobs: Sendable {
     }
   }
 
-  /// The Unix time of the newest snapshot file, or 0.
-  var lastSnapshotSeconds: Int64 { snapshots.record.current.lastTime }
-
   func start(_ kubernetes: KubernetesServer) throws {
-    try snapshots.start()
+    try local.start()
     try archive?.start()
     try objects?.start { kubernetes.api }
   }
 
   func noteServerReady() {
-    snapshots.noteServerReady()
+    local.noteServerReady()
     archive?.noteServerReady()
   }
 
   func stop() {
     objects?.stop()
-    snapshots.stop()
+    local.stop()
     archive?.stop()
   }
 }

@@ -3,6 +3,7 @@ internal import KeelsonEtcdAPI
 internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonIdentity
+internal import KeelsonJobs
 internal import KeelsonKubernetesAPI
 internal import KeelsonKubernetesAuthentication
 internal import KeelsonLinuxEnvironment
@@ -78,6 +79,8 @@ struct RunningServer: Sendable {
     configuration.onRestart = { ProcessRestart.perform() }
     let record = settings.bootstrapRecord
     if record?.allowsBootstrap == false { configuration.allowsBootstrap = false }
+    let backupGuard = BackupGuard(settings: settings)
+    configuration.objectionToForcing = { backupGuard.objectionToForcing($0, $1) }
     try await discovery.complete(&configuration)
     // A cancelled probe may have missed a peer that would have reported this member's data as lost.
     try Task.checkCancellation()
@@ -91,7 +94,7 @@ struct RunningServer: Sendable {
       CrashGuard.install(dataDirectory: configuration.dataDirectory)
       health.report([CrashGuard.problem], from: .crashes)
     }
-    let member = try Member.start(configuration: configuration)
+    let member = try startMember(configuration, logger)
     // This observer precedes those of the APIs, or clients would reopen their streams here.
     member.observeAvailability { isAvailable in
       if isAvailable { server.takeClientsBack() } else { server.sendClientsAway() }
@@ -112,7 +115,11 @@ struct RunningServer: Sendable {
     }
     AuditLog.register(auditLog, in: metrics)
     api.audit = auditLog
-    api.backupTarget = settings.backups.target
+    let local = try LocalArchive(
+      of: member, schedule: settings.backups.localSchedule,
+      uploadInterval: settings.backups.uploadInterval, log: configuration.log)
+    api.backupTarget = { [flags = settings.backups] in local.isKept ? flags.localURL : flags.target
+    }
     api.clusterReport = {
       String(decoding: await ClusterReport(member: member).value().json, as: UTF8.self)
     }
@@ -129,13 +136,13 @@ struct RunningServer: Sendable {
       help: "Time that a timer waited for an event loop, sampled twice a second on each.", lag)
     server.sampleLag { lag.observe(nanoseconds: $0) }
     let backups = try BackgroundJobs(
-      settings.backups, of: member, services, metrics: metrics, log: configuration.log)
+      settings.backups, of: member, local, services, metrics: metrics, log: configuration.log)
     let mirror = settings.mirror.map {
       MirrorRunner($0, into: member, backups.archive, health, logger)
     }
     let kubernetes = KubernetesServer(
       settings, keyAuthorizer: keyAuthorizer, auditLog: auditLog,
-      report: HealthReport(member, health, backups.archive), registry: metrics, logger,
+      report: HealthReport(member, health, backups), registry: metrics, logger,
       log: configuration.log)
     let certificates = CertificateExpiryMonitor(settings)
     certificates.register(in: metrics)
@@ -156,10 +163,9 @@ struct RunningServer: Sendable {
       certificates.follow(logger, health)
       services.followMetrics()
       try backups.start(kubernetes)
-      if let job = backups.archive {
-        let supervisor = ArchiveSupervisor(member: member, job: job, health: health, logger: logger)
-        Task { try await supervisor.run() }
-      }
+      let supervisor = ArchiveSupervisor(
+        member: member, jobs: backups, flags: settings.backups, health: health, logger: logger)
+      Task { try await supervisor.run() }
     } catch {
       member.stop()
       throw error
@@ -187,6 +193,22 @@ struct RunningServer: Sendable {
       }
     }
     return running
+  }
+
+  /// Starts the member. The local archive yields to a start that a full disk has stopped, but not to
+  /// damaged data, whose only backup it may be.
+  private static func startMember(_ configuration: MemberConfiguration, _ logger: Logger) throws
+    -> Member
+  {
+    do throws(MemberError) { return try Member.start(configuration: configuration) } catch {
+      guard case .file = error, !configuration.forcesNewCluster,
+        Keelson.hasMember(configuration.dataDirectory),
+        LocalArchive.yield(in: configuration.dataDirectory)
+      else { throw error }
+      logger.warning(
+        "the disk is full, so local backups were deleted", metadata: ["error": "\(error)"])
+    }
+    return try Member.start(configuration: configuration)
   }
 
   /// Shuts down gracefully. Acknowledged writes are in the log, and flushed ones are also in the engine.

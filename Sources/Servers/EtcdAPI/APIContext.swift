@@ -36,7 +36,7 @@ public struct APIConfiguration: Sendable {
   /// Returns what all members say about themselves, as JSON.
   package var clusterReport: @Sendable () async -> String = { "{}" }
   /// The URL of the member's backup target, or an empty string.
-  package var backupTarget = ""
+  package var backupTarget: @Sendable () -> String = { "" }
 
   public init() {}
 

@@ -1,4 +1,5 @@
 import Foundation
+import KeelsonArchive
 import KeelsonJobs
 import Testing
 
@@ -118,26 +119,30 @@ struct ConfigurationFileTests {
     }
   }
 
-  @Test("backups need a folder, and valid durations")
+  @Test("the local archive keeps a week unless it is turned off, and takes the flags of a schedule")
   func backups() throws {
-    func settings(_ arguments: [String]) throws -> ServerSettings {
-      try ServerSettings(FlagValues(arguments, environment: [:]))
+    func flags(_ arguments: [String], _ environment: [String: String] = [:]) throws -> BackupFlags {
+      try ServerSettings(FlagValues(arguments, environment: environment)).backups
     }
-    #expect(try settings([]).backups.snapshots == nil)
-    let given = try settings(["--backup-dir", "b", "--name", "m1", "--backup-retention=336h"])
-    #expect(given.backups.snapshots?.folder == "b" && given.backups.snapshots?.memberName == "m1")
-    #expect(given.backups.snapshots?.intervalSeconds == 21_600)
-    #expect(given.backups.snapshots?.retention == .seconds(1_209_600))
-    #expect(try settings(["--backup-dir", "b"]).backups.snapshots?.retention == .files(28))
-    #expect(
-      try settings(["--backup-dir", "b", "--backup-retention", "0"]).backups.snapshots?.retention
-        == .all)
+    #expect(try flags([]).localSchedule?.retention.seconds == 604_800)
+    #expect(try flags([]).localSchedule?.drills == false)
+    #expect(try flags(["--backup-retention=336h"]).localSchedule?.retention.seconds == 1_209_600)
+    for flag in ["--backup-target=none", "--unsafe-no-fsync", "--backup-target=file:///b"] {
+      #expect(try flags([flag]).localSchedule == nil, "\(flag)")
+    }
+
     for (arguments, reason) in [
-      (["--backup-interval", "1h"], "needs --backup-dir"),
-      (["--backup-dir", "b", "--backup-interval", "10ms"], "at least 1s"),
-      (["--backup-dir", "b", "--backup-retention", "-3"], "a number of files such as 28"),
+      (["--backup-target=none", "--backup-interval", "1h"], "needs --backup-target"),
+      (["--backup-key-file", "key"], "needs --backup-target"),
+      (["--data-dir=/d", "--backup-target=file:///d/local-archive/"], "needs no setting"),
+      (["--backup-interval", "10ms"], "at least 1s"),
+      (["--backup-retention", "-3"], "a number of backups such as 28"),
+      (["--backup-dir", "b"], "--backup-target"),
     ] {
-      #expect { try settings(arguments) } throws: { "\($0)".contains(reason) }
+      #expect { try flags(arguments) } throws: { "\($0)".contains(reason) }
+    }
+    #expect { try flags([], ["KEELSON_BACKUP_DIR": "b"]) } throws: {
+      "\($0)".contains("local archive")
     }
   }
 }

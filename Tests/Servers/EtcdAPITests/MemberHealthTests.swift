@@ -48,7 +48,7 @@ struct MemberHealthTests {
   func bounds(metric: String, bound: Double, kind: Problem.Kind) {
     var thresholds = MetricThresholds()
     let found = [0, bound, bound + 1].map {
-      thresholds.problems(in: [metric: $0, "etcd_server_quota_backend_bytes": 100], at: 0).map(
+      thresholds.problems(in: [metric: $0, "etcd_server_quota_backend_bytes": 100]).map(
         \.kind)
     }
     #expect(found == [[], [], [kind]])
@@ -58,26 +58,9 @@ struct MemberHealthTests {
   func firstUpload() {
     var thresholds = MetricThresholds()
     var metrics = ["keelson_archive_active": 1.0, "keelson_archive_upload_failures_total": 1]
-    #expect(thresholds.problems(in: metrics, at: 0).map(\.kind) == [.archiveLags])
+    #expect(thresholds.problems(in: metrics).map(\.kind) == [.archiveLags])
 
     metrics["keelson_archive_restorable_revision"] = 7
-    #expect(thresholds.problems(in: metrics, at: 0).isEmpty)
-  }
-
-  @Test("a failed snapshot is a problem until the next one succeeds")
-  func snapshots() {
-    var thresholds = MetricThresholds()
-    func kinds(successes: Double, failures: Double, age: Double = 720) -> [Problem.Kind] {
-      let sample = [
-        "keelson_backup_interval_seconds": 60,
-        "keelson_backup_last_success_timestamp_seconds": 1_000,
-        "keelson_backup_successes_total": successes, "keelson_backup_failures_total": failures,
-      ]
-      return thresholds.problems(in: sample, at: 1_000 + age).map(\.kind)
-    }
-    #expect(kinds(successes: 0, failures: 1) == [.snapshotFailed])
-    #expect(kinds(successes: 1, failures: 1) == [])
-    #expect(kinds(successes: 1, failures: 2) == [.snapshotFailed])
-    #expect(kinds(successes: 1, failures: 2, age: 721) == [.snapshotOverdue])
+    #expect(thresholds.problems(in: metrics).isEmpty)
   }
 }

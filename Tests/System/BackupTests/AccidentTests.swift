@@ -58,7 +58,8 @@ struct AccidentTests {
     try await cluster.start()
     for value in ["old", "new"] {
       _ = try await cluster.client.put("step", value)
-      try await control(cluster.endpoints + ["backup", "create"] + flags)
+      try await control(
+        cluster.endpoints + ["backup", "create", "--allow-unencrypted-backups"] + flags)
     }
     let ids = try await ListedTimeline.all(flags).flatMap(\.backups).map(\.id)
     let refusal = try await attempt(["backup", "prune", "--yes", "--backup", ids[1]] + flags)

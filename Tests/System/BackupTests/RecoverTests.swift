@@ -80,7 +80,7 @@ struct RecoverTests {
       try await control(cluster.endpoints + ["compaction", "\(try await cluster.archive())"])
       #expect(
         try await recover("namespace/shop --yes", cluster).errors.contains(
-          "add --backup-target or --snapshot"))
+          "add --from-backups, --backup-target or --snapshot"))
       // The newest full backup has no trace of the namespace.
       try storage.addKey()
       try await cluster.waitForLog("a full backup is complete", count: 2)

@@ -23,7 +23,11 @@ struct SharedTargetTests {
     let store = try ArchivingCluster(
       flags: serverFlags + ["--backup-interval=1s", "--backup-retention=1"])
     defer { store.killAll() }
-    if let source { try await store.restore(flags + source) } else { try await store.start() }
+    if let source {
+      try await store.restore(flags + source)
+    } else {
+      try await store.start(flags: ["--new-store"])
+    }
     let found = try await store.value("step")
     try await store.archive("step", value)
     try await store.waitForLog("expired backups were deleted")

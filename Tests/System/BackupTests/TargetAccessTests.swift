@@ -149,7 +149,9 @@ struct TargetAccessTests {
         "s3://backups?region=home-1&endpoint=\(usesTLS ? "https" : "http")://\(host):9000&"
         + options
       return try await attempt(
-        cluster.endpoints + ["backup", "create", "--target", target],
+        cluster.endpoints + [
+          "backup", "create", "--allow-unencrypted-backups", "--target", target,
+        ],
         environment: ObjectStorage.environment.merging(proxy) { $1 })
     }
     let trusted = usesTLS ? "ca-file=\(storage.folder.path)/ca.crt" : "addressing=virtual"

@@ -1,3 +1,4 @@
+import Glibc
 import KeelsonProcessHarness
 import KeelsonTestSupport
 import Testing
@@ -8,6 +9,18 @@ import Testing
 struct BackupReportTests {
   @Test("report only what they have checked")
   func reports() async throws { try await runPythonTests("backups/reports") }
+
+  @Test(
+    "have backups by default, and refuse to lose or expose them",
+    arguments: ["LocalArchive", "Refusals"])
+  func defaults(suite: String) async throws {
+    try await runPythonTests("backups/defaults", [suite])
+  }
+
+  @Test(
+    "give up local backups when the disk fills, and no write",
+    .enabled(if: getuid() == 0 && access("/usr/bin/nsenter", X_OK) == 0, "mounting needs root"))
+  func fullDisk() async throws { try await runPythonTests("backups/defaults", ["FullDisk"]) }
 
   @Test("say how far back a history reaches, and why")
   func reach() async throws { try await runPythonTests("backups/reach", ["Sources"]) }

@@ -76,12 +76,9 @@ struct ReleasedClusterTests {
     #expect(lease.output.contains("TTL(86400s)") && lease.output.contains("[leased]"), "\(lease)")
   }
 
-  @Test("the data directory opens, and the backup job keeps the old files")
+  @Test("the data directory opens")
   func dataDirectory() async throws {
-    let backups = folder.path + "/backups"
-    let server = try await start(
-      "data",
-      flags: ["--backup-dir", backups, "--backup-interval", "1s", "--backup-retention", "1"])
+    let server = try await start("data")
     defer { server.kill() }
     try await expectContent(server)
     #expect(try await server.control(["get", "late"]).output == "late\nyes\n")
@@ -90,19 +87,6 @@ struct ReleasedClusterTests {
       try String(contentsOfFile: folder.path + "/settings.revision", encoding: .utf8),
     ])
     #expect(past.output.contains("color\u{12}\u{3}red"), "\(past)")
-
-    // Retention has run once a new file has disappeared again.
-    var (seen, present): (Set<String>, Set<String>) = ([], [])
-    let hasPruned = try await #require(server.process).wait(seconds: 30) { _ in
-      guard let files = try? FileManager.default.contentsOfDirectory(atPath: backups) else {
-        return false
-      }
-      present = Set(files.filter { !$0.hasPrefix(".") })
-      seen.formUnion(present.subtracting(oldBackups))
-      return !seen.isSubset(of: present)
-    }
-    #expect(hasPruned, "\(server.log)")
-    #expect(present.isSuperset(of: oldBackups))
   }
 
   @Test("a scheduled backup restores")

@@ -20,6 +20,8 @@ package enum ArchiveMark: Hashable, Sendable {
   case loss(String, seconds: Int64)
   /// The store is a copy, and its mirror did not see this period.
   case unseen(UnseenPeriod)
+  /// The store runs with `--new-store`, so that flag was not set in order to give up this timeline.
+  case newStore
 
   init?(_ object: TargetObject) {
     let fields = object.name.split(separator: "_").map(String.init)
@@ -33,6 +35,7 @@ package enum ArchiveMark: Hashable, Sendable {
       guard let first = Int64(fields[1]) else { return nil }
       self = .wrong(after: Revision(first), through: Revision(last))
     case ("shared", 1, _): self = .shared
+    case ("new-store", 1, _): self = .newStore
     case ("loss", 3, let number?): self = .loss(fields[1], seconds: number)
     case ("unseen", _, _):
       guard let period = UnseenPeriod(fields.dropFirst().joined(separator: "_")) else { return nil }
@@ -52,6 +55,7 @@ package enum ArchiveMark: Hashable, Sendable {
       case .withdrawn(let name): "withdrawn_\(name)"
       case .wrong(let first, let last): "wrong_\(first.rawValue)_\(last.rawValue)"
       case .shared: "shared"
+      case .newStore: "new-store"
       case .loss(let id, let seconds): "loss_\(id)_\(seconds)"
       case .unseen(let period): "unseen_\(period.encoded)"
       }

@@ -1,4 +1,5 @@
 public import KeelsonEnvironment
+package import KeelsonMVCC
 public import KeelsonPrimitives
 public import KeelsonReplicaCore
 public import KeelsonSnapshotFile
@@ -29,15 +30,39 @@ public enum ArchiveEntry: Hashable, Sendable {
     case .begin(let revision, let index, let compacted):
       append(1, revision.rawValue, Int64(bitPattern: index.rawValue), compacted.rawValue)
     case .record(let record):
-      let (main, sub) = (record.revision.main.rawValue, record.revision.sub)
-      guard let author = record.author?.encoded else {
-        return append(record.isTombstone ? 3 : 2, main, sub, rest: record.stored)
+      unsafe record.stored.withUnsafeBytes {
+        unsafe Self.append($0, at: record.revision, record.isTombstone, record.author, to: &writer)
       }
-      append(
-        record.isTombstone ? 7 : 6, main, sub, Int64(author.count), rest: author + record.stored)
     case .journal(let entry): append(4, rest: entry.encoded)
     case .time(let time): append(5, time.nanoseconds)
     }
+  }
+
+  /// Appends the entry of a store's record without an allocation. It runs once for each write.
+  package static func append(
+    _ record: Record, by author: ChangeAuthor?, to writer: inout ByteWriter
+  ) {
+    unsafe record.withStored {
+      unsafe append($0, at: record.revision, record.isTombstone, author, to: &writer)
+    }
+  }
+
+  private static func append(
+    _ stored: UnsafeRawBufferPointer, at revision: SubRevision, _ isTombstone: Bool,
+    _ author: ChangeAuthor?, to writer: inout ByteWriter
+  ) {
+    let tag: UInt8 = author == nil ? 2 : 6
+    writer.append(isTombstone ? tag + 1 : tag)
+    let start = writer.count
+    writer.appendLittleEndian(0 as UInt32)
+    writer.appendVarint(UInt64(bitPattern: revision.main.rawValue))
+    writer.appendVarint(UInt64(bitPattern: revision.sub))
+    if let author = author?.encoded {
+      writer.appendVarint(UInt64(author.count))
+      writer.append(author)
+    }
+    unsafe writer.append(stored)
+    writer.overwriteLittleEndian(UInt32(writer.count - start - 4), at: start)
   }
 
   init(tag: UInt8, _ bytes: Bytes, in range: Range<Int>) throws(DecodingError) {

@@ -30,7 +30,12 @@ struct ArchiveObjectWriter {
   /// Writes the rest, and makes the object visible.
   /// - Parameter encoded: further entries, already encoded.
   mutating func finish(appending encoded: Bytes = []) throws {
-    pending.append(encoded)
+    // A segment has megabytes, which need no copy.
+    if pending.count == 0 {
+      pending = ByteWriter(appendingTo: encoded)
+    } else {
+      pending.append(encoded)
+    }
     try writeFrames(isLast: true)
     try upload.complete()
   }

@@ -125,7 +125,7 @@ extension ArchiveJob {
       noteProblem("\(error)")
       return false
     }
-    collector = ChangeCollector(after: segment.end)
+    collector.startNextSegment()
     signals.uploader.signal()
     return true
   }

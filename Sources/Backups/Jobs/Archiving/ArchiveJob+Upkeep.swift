@@ -27,13 +27,15 @@ extension ArchiveJob {
 
   /// Checks the target and merges its segments, if that is due.
   func keepUp(_ own: inout Upkeep) {
-    standBy(&own.standby)
+    if !settings.isLocal { standBy(&own.standby) }
     guard let session else { return }
     let isDue = own.next.map { $0.epoch != session.epoch || environment.now() >= $0.time } ?? true
     if isDue || own.voters != member.voters { publishVoters(&own, session) }
     guard isDue else { return }
 
     let pause = try? inspect(session) { inspector, catalog, _ -> Duration in
+      // The next check tries again.
+      try? keylessArchive.setNewStoreMark(settings.hasNewStoreFlag, in: catalog)
       var problem: String?
       do { try inspector.merge() } catch { problem = "\(error)" }
       note(problem, as: \.mergeProblem, "segments cannot be merged", session)

@@ -142,6 +142,10 @@ extension ArchiveJob {
 
     let catalog = try self.archive().recentCatalog(of: timeline)
     let archive = try self.archive(continuing: catalog)
+    if archive.keys.ids.isEmpty, !settings.allowsUnencrypted, catalog.isEmpty {
+      throw BackupFailure(
+        description: "a new timeline needs --backup-key-file, or --allow-unencrypted-backups")
+    }
     guard member.catchUp(unless: { isStopping }) else { return nil }
     if let divergence = Divergence(catalog, from: member.store) {
       spool.removeAll()

@@ -126,7 +126,9 @@ public final class ArchiveJob: Sendable {
 
   /// The term in which this member is a leader with trustworthy data, or nil.
   var leadingTerm: Term? {
-    isServerReady.load(ordering: .acquiring) ? member.leadingTerm : nil
+    guard isServerReady.load(ordering: .acquiring) else { return nil }
+    guard let localTerm = settings.localTerm else { return member.leadingTerm }
+    return localTerm()
   }
 
   /// The archive for listings, which need no key.
@@ -153,6 +155,8 @@ public final class ArchiveJob: Sendable {
     _ level: MemberNotice.Level, _ message: String,
     _ details: KeyValuePairs<String, any Sendable> = [:]
   ) {
+    // A local archive is expected to have gaps, as after a follower was down.
+    let level = settings.isLocal && level == .error ? .warning : level
     log(
       MemberNotice(
         level, message, [.init("target", "\(target)")] + details.map { .init($0, "\($1)") }))

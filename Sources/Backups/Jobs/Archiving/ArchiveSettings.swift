@@ -1,6 +1,7 @@
 public import KeelsonArchive
 internal import KeelsonEnvironment
 public import KeelsonMVCC
+internal import KeelsonPrimitives
 
 public struct ArchiveSettings: Sendable {
   /// Opens the target. Its requests poll the argument, and end when it returns true.
@@ -8,6 +9,12 @@ public struct ArchiveSettings: Sendable {
     @Sendable (_ isCancelled: @escaping @Sendable () -> Bool) throws -> any BackupTarget
   /// The key file, or nil for no encryption. It is read again for each object, so that keys rotate without a restart.
   public var keyFile: String?
+  /// Whether a timeline may start without a key. One that has unencrypted backups goes on in any case.
+  package var allowsUnencrypted = true
+  /// Whether the member runs with `--new-store`. See `StartCheck`.
+  package var hasNewStoreFlag = false
+  /// For a `LocalArchive`, which every member writes: what takes the place of the leader's term.
+  var localTerm: (@Sendable () -> Term?)?
   /// A directory of the job's own, for the spool and for restore drills.
   public var directory: String
   /// How long changes are collected before they are uploaded.
@@ -18,6 +25,8 @@ public struct ArchiveSettings: Sendable {
   public var spoolBytes: Int64 = 256 << 20
   /// Returns the current schedules, one of which is named `ArchiveSchedule.defaultName`.
   public var schedules: @Sendable (Store) -> [ArchiveSchedule]
+
+  var isLocal: Bool { localTerm != nil }
 
   public init(
     directory: String, schedules: @escaping @Sendable (Store) -> [ArchiveSchedule],
@@ -63,7 +72,7 @@ extension RetentionPolicy {
     self.init()
     switch retention {
     case .all: if !thinning.isEmpty { return nil }
-    case .files(let number): count = number
+    case .count(let number): count = number
     case .seconds(let age): seconds = age
     }
     guard setThinning(thinning) else { return nil }

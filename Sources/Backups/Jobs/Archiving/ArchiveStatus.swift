@@ -27,7 +27,7 @@ public struct ArchiveStatus: Sendable {
   /// The start of the newest restorable range.
   var oldestTime: WallTime?
   /// The Unix time at which any leader last found a loss, or 0.
-  var lastLossSeconds: Int64 = 0
+  package internal(set) var lastLossSeconds: Int64 = 0
   public internal(set) var running: ArchiveTask?
   /// The latest tasks that this leader has ended, oldest first.
   public internal(set) var outcomes: [ArchiveOutcome] = []

@@ -29,6 +29,16 @@ struct ChangeCollector {
     (recordTime ?? journalTime).map { ArchiveSegment(from: start, to: end, time: $0) }
   }
 
+  /// Begins the next segment. After a full one it keeps the buffer, because faulting in fresh pages
+  /// would cost a busy store more than the compression does.
+  mutating func startNextSegment() {
+    let keepsBuffer = isFull && entries.count < 4 * ArchiveLimits.segmentBytes
+    var buffer = keepsBuffer ? entries.bytes : []
+    self = ChangeCollector(after: end)
+    buffer.removeAll(keepingCapacity: true)
+    entries = ByteWriter(appendingTo: buffer)
+  }
+
   /// Collects new changes until the segment is full. Returns false if the member no longer has the next ones.
   mutating func collect(from member: any ArchiveSource, now: WallTime) -> Bool {
     let store = member.store
@@ -79,8 +89,7 @@ struct ChangeCollector {
           if time != recordTime { ArchiveEntry.time(time).append(to: &entries) }
           (end.revision, recordTime) = (revision, time)
         }
-        let record = SnapshotRecord(event.record, by: authors.author(of: revision))
-        ArchiveEntry.record(record).append(to: &entries)
+        ArchiveEntry.append(event.record, by: authors.author(of: revision), to: &entries)
       }
       end.digest = ArchivePosition.digest(of: events[events.count - 1].record.stored)
     }

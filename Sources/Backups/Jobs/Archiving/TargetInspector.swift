@@ -20,6 +20,10 @@ struct TargetInspector {
   /// The keys of the last check.
   private var keys = ArchiveKeys()
 
+  /// The stored size from which a local segment is not merged. Merging saves few files there, and
+  /// would compress each change of a busy store a second time.
+  private static let localMergeBytes: Int64 = 512 << 10
+
   private var job: ArchiveJob { session.job }
 
   /// Bounds the reading of one pass, so that the next check is not late.
@@ -35,7 +39,11 @@ struct TargetInspector {
     }
   }
 
-  init(_ session: ArchiveJob.Session) { self.session = session }
+  init(_ session: ArchiveJob.Session) {
+    self.session = session
+    // Reading a local file back would only test the page cache, at a cost for each write.
+    if session.job.settings.isLocal { trustedUntil = .max }
+  }
 
   /// Lists the timeline, reads the objects that are new or have changed, and reports new losses.
   mutating func check() throws -> (catalog: TimelineCatalog, newLosses: [ArchiveProblem]) {
@@ -228,7 +236,10 @@ struct TargetInspector {
   mutating func merge() throws {
     guard let catalog else { return }
     let archive = try job.archive()
-    let plan = MergePlan(catalog) { results[$0.fileName]?.failure == nil }
+    let bytesMax = job.settings.isLocal ? Self.localMergeBytes : .max
+    let plan = MergePlan(catalog) {
+      results[$0.fileName]?.failure == nil && $0.byteCount < bytesMax
+    }
     var (budget, firstError): (Budget, (any Error)?) = (Budget(), nil)
     for run in plan.runs where !budget.isSpent {
       for segment in run { _ = budget.take(segment.object) }

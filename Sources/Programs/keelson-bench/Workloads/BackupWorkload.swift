@@ -56,7 +56,9 @@ struct BackupWorkload: Workload {
       bench.isQuick ? 2_000 : 100_000
     )
 
-    try await bench.withServers([archiving, bench.programs[0]]) { servers in
+    let plain = ServerProgram(
+      name: "plain", path: bench.programs[0].path, flags: ["--backup-target=none"])
+    try await bench.withServers([archiving, plain]) { servers in
       let server = servers[0]
       try await waitForBackup(1, of: server)
       let loads = try await bench.alternate(

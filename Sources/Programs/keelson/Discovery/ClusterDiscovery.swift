@@ -25,6 +25,7 @@ struct ClusterDiscovery: Sendable {
     }
     if configuration.hasUnstartedRestore {
       if let problem = settings.bootstrapProblem { throw problem }
+      if let reason = settings.backups.missingKey { throw FlagError(description: reason) }
       try await findInitialMembers(&configuration)
       try checkRestoredMembers(configuration)
     }
@@ -52,12 +53,39 @@ struct ClusterDiscovery: Sendable {
           + " as \"keelsonctl member add\" prints it, or --discovery-srv")
     }
 
-    configuration.joining = try await findCluster(JoinStateMachine(configuration.joinSettings))
+    let machine = JoinStateMachine(configuration.joinSettings)
+    configuration.joining = try await findCluster(machine)
+    if configuration.joining == nil { configuration.joining = try await checkBackups(machine) }
     guard let cluster = configuration.joining?.cluster else { return }
     logger.log(
       level: configuration.allowsBootstrap ? .warning : .info,
       "this member has no data: it starts without a vote, and gets a snapshot from the others",
       metadata: ["cluster": "\(cluster)", "data-dir": "\(configuration.dataDirectory)"])
+  }
+
+  /// Returns nil once the backups allow a new cluster, or a cluster to join that has appeared meanwhile.
+  ///
+  /// A member with peers waits for them. They may have the data, or have begun this very cluster
+  /// and its backups a moment ago.
+  private func checkBackups(_ machine: JoinStateMachine) async throws -> ClusterState? {
+    let hasPeers = !machine.settings.otherURLs.isEmpty || !recordedURLs.isEmpty
+    while let reason = await BackupGuard(settings: settings).objectionToEmptyStore() {
+      // No peer changes the flags, so there is nothing to wait for.
+      let waits = hasPeers && reason != settings.backups.missingKey
+      if let cluster = try await findCluster(machine) { return cluster }
+      guard waits else { throw FlagError(description: reason) }
+
+      logger.error(
+        "this member does not serve, and waits for the others", metadata: ["error": "\(reason)"])
+      for _ in 0..<Self.attempts {
+        try await Task.sleep(for: .milliseconds(500))
+        if Keelson.hasMember(settings.member.dataDirectory) {
+          throw FlagError(description: "data has been restored meanwhile: start the member again")
+        }
+        if let cluster = try await findCluster(machine) { return cluster }
+      }
+    }
+    return nil
   }
 
   /// Throws if restored data would get its members from a flag that is known to be outdated. The

@@ -249,7 +249,8 @@ extension FlagDefinition {
     works(
       "backup-target", .text, "", .backups,
       "Where the leader archives full backups and all changes: file:///PATH, or s3://BUCKET/PREFIX with options"
-        + " such as ?endpoint=URL&region=NAME. Give it to all members."
+        + " such as ?endpoint=URL&region=NAME. Give it to all members. Without it, a member with"
+        + " Kubernetes objects keeps a local archive in its data directory; none turns that off."
     ),
     works(
       "backup-key-file", .text, "", .backups,
@@ -259,10 +260,16 @@ extension FlagDefinition {
       "allow-unencrypted-backups", .boolean, "false", .backups,
       "Lets a new timeline start in --backup-target without --backup-key-file. Its readers then get all Secrets."
     ),
-    works("backup-interval", .duration, "6h", .backups, "Interval between full backups."),
+    works(
+      "new-store", .boolean, "false", .backups,
+      "Start an empty store, or act on --force-new-cluster, although the backups have newer writes or cannot be listed."
+        + " It does not give up backups that were taken while it was set."),
+    works(
+      "backup-interval", .duration, "6h", .backups,
+      "Interval between full backups. For the local archive, the default is 24h."),
     works(
       "backup-schedule", .text, "", .backups,
-      "Cron schedule for full backups to the target, such as \"0 3 * * *\". It replaces --backup-interval there."
+      "Cron schedule for full backups, such as \"0 3 * * *\". It replaces --backup-interval."
     ),
     works(
       "backup-time-zone", .text, "UTC", .backups,
@@ -270,7 +277,8 @@ extension FlagDefinition {
     works(
       "backup-retention", .text, "28", .backups,
       "How many backups to keep, or for how long, such as 336h. 0 keeps all. Backups of other"
-        + " timelines, and the newest one, are never deleted."),
+        + " timelines, and the newest one, are never deleted from a target. For the local archive, the default is 7d."
+    ),
     works(
       "backup-thinning", .text, "", .backups,
       "Older full backups to keep in the target, such as hourly=24,daily=7,weekly=4."),
@@ -289,9 +297,11 @@ extension FlagDefinition {
       "job-objects", .boolean, "false", .backups,
       "Serve and obey BackupSchedule, Backup, RestoreDrill and CompactionPolicy objects. It is on with --backup-target."
     ),
-    works(
-      "backup-dir", .text, "", .backups,
-      "Directory for scheduled snapshot files of this member. If empty, they are disabled."),
+    refused(
+      "backup-dir", .text, "",
+      "scheduled snapshot files were replaced by the local archive, which needs no setting. Remove"
+        + " --backup-dir (KEELSON_BACKUP_DIR). For backups on another disk, use --backup-target=file:///PATH"
+        + " with --backup-key-file"),
   ]
 
   private static let transport = [

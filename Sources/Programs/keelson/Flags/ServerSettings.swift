@@ -103,7 +103,8 @@ struct ServerSettings: Sendable {
     member.classifyUpdate = {
       DecryptingStore($0, keys.encryption).effect(ofReplacing: $1, with: $2)
     }
-    member.keepsJournal = backups.archive != nil
+    member.keepsJournal = backups.archive != nil || backups.localSchedule != nil
+    member.backsUpBeforeUpgrade = backups.archive != nil
     if backups.hasJobObjects {
       member.compactionPolicy = { AutoCompaction.policy(in: DecryptingStore($0, keys.encryption)) }
     }

@@ -28,7 +28,6 @@ struct MemberReport: Sendable {
       "quotaBytes": .integer(member.configuration.quotaBytes),
       "usedBytes": .integer(member.quotaUsedBytes),
     ])
-    let lastSnapshot = jobs.lastSnapshotSeconds
     let lag = jobs.mirrorLag.seconds.map { Int64($0.rounded(.up)) }
 
     return Value.object([
@@ -42,7 +41,7 @@ struct MemberReport: Sendable {
     )
     // Nothing can be undone in a mirror's copy.
     .with("history", lag == nil ? history : nil)
-    .with("lastSnapshotFile", lastSnapshot > 0 ? Self.time(lastSnapshot) : nil)
+    .with("localArchive", localArchive)
     .with("mirrorLagSeconds", lag.map(Value.integer))
   }
 
@@ -52,6 +51,11 @@ struct MemberReport: Sendable {
     let isBehind = (try? member.store.mirrorState())?.isBehind(at: now) == true
     guard isBehind, !health.isReported(.mirrorBehind) else { return reported }
     return reported + [MirrorRunner.behind(.warning)]
+  }
+
+  private var localArchive: Value? {
+    guard jobs.local.isKept else { return nil }
+    return Value.emptyObject.with("since", jobs.local.oldestTime.map { Self.time($0.seconds) })
   }
 
   private var history: Value {

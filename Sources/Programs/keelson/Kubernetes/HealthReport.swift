@@ -15,20 +15,26 @@ internal import Synchronization
 final class HealthReport: Sendable {
   private let member: Member
   private let health: MemberHealth
-  let job: ArchiveJob?
+  private let jobs: BackgroundJobs
   /// `due` is nil while a listing runs.
   private let listing = Mutex<(result: Value, due: ContinuousClock.Instant?)>((.emptyObject, .now))
   /// The last survey of the members' releases, which each request renews for the next one.
   private let upgrade = Mutex<(result: Value?, isRunning: Bool)>((nil, false))
 
-  init(_ member: Member, _ health: MemberHealth, _ job: ArchiveJob?) {
-    (self.member, self.health, self.job) = (member, health, job)
+  init(_ member: Member, _ health: MemberHealth, _ jobs: BackgroundJobs) {
+    (self.member, self.health, self.jobs) = (member, health, jobs)
   }
 
   var value: Value {
     let problems = health.problems(of: member).map(\.value)
-    return Value.object(["problems": .array(problems)]).with("archive", job.map(archive))
+    let archive = jobs.archive?.keylessArchive ?? jobs.local.archive
+    return Value.object(["problems": .array(problems)]).with("archive", archive.map(listed))
       .with("upgrade", upgradeStatus())
+  }
+
+  /// The backups that `undo`, `recover` and `history` read.
+  func readableArchive() throws -> Archive? {
+    try jobs.archive?.readableArchive() ?? jobs.local.archive
   }
 
   func cluster() async -> Value { await ClusterReport(member: member).value() }
@@ -45,23 +51,24 @@ final class HealthReport: Sendable {
     return upgrade.withLock { $0.result }
   }
 
-  private func archive(of job: ArchiveJob) -> Value {
+  private func listed(_ archive: Archive) -> Value {
     listing.withLock { listing in
       if let due = listing.due, due <= .now {
         listing.due = nil
-        DispatchQueue.global().async { self.list(job) }
+        DispatchQueue.global().async { self.list(archive) }
       }
       return listing.result
     }
   }
 
-  private func list(_ job: ArchiveJob) {
+  private func list(_ archive: Archive) {
     let start = ContinuousClock.now
     // The error may name the target or a key, which users of the API must not learn.
-    let timelines = (try? job.keylessArchive.catalogs())?.map(describe)
+    let timelines = (try? archive.catalogs())?.map(describe)
     let result = Value.object(
       timelines.map { ["timelines": .array($0)] } ?? ["error": "the backup target cannot be listed"]
     )
+    .with("local", jobs.archive == nil ? .bool(true) : nil)
     listing.withLock { $0 = (result, .now + max(.seconds(5), (.now - start) * 20)) }
   }
 

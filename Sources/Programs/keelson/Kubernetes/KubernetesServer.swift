@@ -75,7 +75,7 @@ final class KubernetesServer: Sendable {
       options.health = { report.value }
       options.clusterReport = { await report.cluster() }
     }
-    options.archive = { try report?.job?.readableArchive() }
+    options.archive = { try report?.readableArchive() }
     self.options = options
     self.auditLog = auditLog
     self.log = log

@@ -29,7 +29,9 @@ struct MirrorCommand {
   /// The copy has all Secrets and no authentication, so no setting may let others reach it, and it
   /// obeys none of the source's objects.
   private static func accepts(_ flag: FlagDefinition) -> Bool {
-    let isAboutData = [.storage, .backups, .logging].contains(flag.group)
+    // A removed flag must be refused here too, and not be ignored.
+    let isAboutData =
+      [.storage, .backups, .logging].contains(flag.group) || flag.name == "backup-dir"
     return (isAboutData || defaults[flag.name] != nil) && flag.name != "job-objects"
   }
 
@@ -119,12 +121,12 @@ struct MirrorCommand {
   func settings() throws(FlagError) -> (FlagValues, ServerSettings) {
     let given = try FlagValues(memberArguments, environment: memberEnvironment)
     let sourceConfiguration = try sourceConfiguration()
-    guard !given.text("backup-target").isEmpty else {
+    guard !["", "none"].contains(given.text("backup-target")) else {
       throw FlagError(
         description: "--backup-target is required, such as s3://BUCKET/PREFIX or file:///PATH")
     }
 
-    let folder = "unix://" + Self.absolute(given.text("data-dir"))
+    let folder = "unix://" + absolutePath(given.text("data-dir"))
     let socket = folder + "/copy.sock"
     guard socket.utf8.count <= Self.socketURLBytesMax, !socket.contains(",") else {
       throw FlagError(
@@ -171,22 +173,17 @@ struct MirrorCommand {
     return configuration
   }
 
-  private static func absolute(_ path: String) -> String {
-    guard !path.hasPrefix("/"), let current = unsafe getcwd(nil, 0) else { return path }
-    defer { unsafe free(current) }
-    return unsafe String(cString: current) + "/" + path
-  }
-
   private static var help: String {
     var text = """
       Gives an etcd continuous backups, and with them undo and a view of any past moment.
 
       Usage:
-        keelson mirror --source-endpoints <urls> --backup-target <url> [flags]
+        keelson mirror --source-endpoints <urls> --backup-target <url> --backup-key-file <file> [flags]
 
       Example:
         keelson mirror --source-endpoints https://127.0.0.1:2379 --source-cacert ca.crt \\
-          --source-cert client.crt --source-key client.key --backup-target s3://backups/prod
+          --source-cert client.crt --source-key client.key --backup-target s3://backups/prod \\
+          --backup-key-file backup.key
 
       It only reads the etcd. It repeats each change in a copy in its data directory, and backs that up.
       You can also set each flag with an environment variable: for --data-dir, it is KEELSON_DATA_DIR.
@@ -206,7 +203,9 @@ struct MirrorCommand {
     text += HelpText.row(
       "--listen-metrics-urls", "For /metrics, /livez and /readyz. Default: http://127.0.0.1:2481.")
     text += HelpText.row("--backup-target", "file:///PATH or s3://BUCKET/PREFIX. Required.")
-    text += HelpText.row("--backup-key-file", "The file with the keys that encrypt the backups.")
+    text += HelpText.row(
+      "--backup-key-file",
+      "The keys that encrypt the backups. Required without --allow-unencrypted-backups.")
     return text + "\nThe flags for storage, backups and logging in 'keelson --help-all' work too.\n"
   }
 }

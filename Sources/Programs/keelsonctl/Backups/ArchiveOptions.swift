@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import KeelsonArchive
 internal import KeelsonClient
 internal import KeelsonEnvironment
+internal import KeelsonJobs
 internal import KeelsonLinuxEnvironment
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
@@ -30,14 +31,30 @@ struct ArchiveOptions: ParsableArguments {
   private static let missingTarget =
     "--backup-target is needed, or the variable KEELSON_BACKUP_TARGET"
 
-  /// Returns the options with the target of the running member, if no flag or variable names one.
+  private static let localHint =
+    "\nThe local archive of a stopped member is file:///DATA-DIR/\(LocalArchive.directoryName)."
+
+  /// The target in a variable or in the member's settings.
+  static var configuredTarget: String? { target(in: Session.environment) }
+
+  private static func target(in environment: [String: String]) -> String? {
+    environment["KEELSON_BACKUP_TARGET"].flatMap { $0.isEmpty || $0 == "none" ? nil : $0 }
+  }
+
+  /// Whether the target is the archive in a member's data directory.
+  var isLocalArchive: Bool { target?.hasSuffix("/" + LocalArchive.directoryName) == true }
+
+  func completed(by global: GlobalOptions) async throws -> ArchiveOptions {
+    try await completed(by: global.connection)
+  }
+
+  /// Returns the options with the target or the local archive of the running member, if no flag or
+  /// variable names a target.
   ///
   /// The member tells only the URL. Credentials and keys still come from the user.
-  func completed(by global: GlobalOptions) async throws -> ArchiveOptions {
-    if target != nil || Session.environment["KEELSON_BACKUP_TARGET"]?.isEmpty == false {
-      return self
-    }
-    let session = try Session(global.connection)
+  func completed(by connection: ConnectionOptions) async throws -> ArchiveOptions {
+    if target != nil || Self.configuredTarget != nil { return self }
+    let session = try Session(connection)
     let server = session.settings.endpoints.joined(separator: ",")
 
     let url: String?
@@ -48,7 +65,8 @@ struct ArchiveOptions: ParsableArguments {
         error.code == .unimplemented
         ? "it is etcd, or an earlier release of Keelson" : error.message
       throw Failure.badArguments(
-        "\(Self.missingTarget); cannot ask \(server) for its own: \(reason)")
+        "\(Self.missingTarget); cannot ask \(server) for its own: \(reason)"
+          + (error.code == .unimplemented ? "" : Self.localHint))
     }
     guard let url else {
       throw Failure.badArguments("\(Self.missingTarget); the member at \(server) has none")
@@ -60,14 +78,59 @@ struct ArchiveOptions: ParsableArguments {
 
     // On another machine, the same URL can lead to an empty directory, or to another cluster's backups.
     let own = try await Self.timeline(of: session.client)
-    let found = try completed.open().target.directories().compactMap(TimelineID.init)
+    let opened = try completed.open().target
+    // Only the member's account can read its data directory.
+    let names =
+      completed.isLocalArchive ? (try? opened.directories()) ?? [] : try opened.directories()
+    let found = names.compactMap(TimelineID.init)
     guard let own, found.contains(own) else {
       throw Failure(
         .error,
         "from here, that target has no backups of this store. If 'keelsonctl status' shows some,"
-          + " run this command on a member's machine")
+          + " run this command on a member's machine"
+          + (completed.isLocalArchive ? ", as root or as the member's user" : ""))
     }
     return completed
+  }
+
+  /// Returns the options with the target that `--from-backups` means through the etcd API.
+  func naming(backupsOf connection: ConnectionOptions) async throws -> ArchiveOptions {
+    var named = try await completed(by: connection)
+    named.target = named.target ?? Self.configuredTarget
+    return named
+  }
+
+  /// Like `naming(backupsOf:)`, with the store's timeline, for a command that reads only the backups.
+  /// It waits until they have the store's last change.
+  func caughtUp(with connection: ConnectionOptions) async throws -> ArchiveOptions {
+    var named = try await naming(backupsOf: connection)
+    let client = try Session(connection).client
+    guard timeline == nil, let own = try await Self.timeline(of: client) else { return named }
+    named.timeline = "\(own)"
+
+    let archive = try named.open()
+    let revision = try await client.status().header.revision
+    let deadline = ContinuousClock.now + .seconds(15)
+    while try archive.recentCatalog(of: own).ranges.last?.end.revision ?? .zero < revision {
+      guard ContinuousClock.now < deadline else {
+        throw Failure(
+          .error,
+          "the backups lack the store's latest changes; see 'keelsonctl status'. To read them"
+            + " as they are, give --timeline \(own)")
+      }
+      try await Task.sleep(for: .milliseconds(250))
+    }
+    return named
+  }
+
+  /// Returns a member's local archive, if it has one that this process can read.
+  func localArchive(of client: StoreClient) async -> Archive? {
+    var local = self
+    local.target = try? await client.backupTarget()
+    guard local.isLocalArchive, let own = try? await Self.timeline(of: client),
+      let archive = try? local.open(), (try? archive.catalogs(only: own)) != nil
+    else { return nil }
+    return archive
   }
 
   /// The member's key and credentials belong to its own target.
@@ -80,7 +143,7 @@ struct ArchiveOptions: ParsableArguments {
   func open() throws -> Archive {
     let environment = (usesMemberSettings ? Session.environment : Subprocess.environment)
       .filter { !$0.value.isEmpty }
-    guard let text = target ?? environment["KEELSON_BACKUP_TARGET"] else {
+    guard let text = target ?? Self.target(in: environment) else {
       throw Failure.badArguments(Self.missingTarget)
     }
     let url: TargetURL

@@ -20,13 +20,22 @@ struct BackupCreate: AsyncParsableCommand {
     examples: ["keelsonctl backup create --backup-target s3://b/prod --backup-key-file key"])
 
   @OptionGroup var archive: ArchiveOptions
+
+  @Flag(help: "Write the backup without a key. Its readers then get all Secrets.")
+  var allowUnencryptedBackups = false
+
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
     if archive.timeline != nil {
       throw Failure.badArguments("a new backup belongs to the store's own timeline")
     }
-    let opened = try await archive.completed(by: global).open()
+    let completed = try await archive.completed(by: global)
+    if completed.isLocalArchive {
+      throw Failure.badArguments(
+        "a local archive keeps no backup for good: give --backup-target, or use 'snapshot save'")
+    }
+    let opened = try completed.open()
     let session = try Session.ofLines(global)
     guard let timeline = try await ArchiveOptions.timeline(of: session.client) else {
       throw Failure(
@@ -40,9 +49,15 @@ struct BackupCreate: AsyncParsableCommand {
     let needsKey =
       catalog.backups.last?.keyID.isEmpty == false
       || (archive.usesMemberSettings && MemberSettings.namesBackupKey)
-    if opened.keys.writingKeyID.isEmpty, needsKey, !archive.allowUnencrypted {
-      throw Failure.badArguments(
-        "the other backups are encrypted: give --backup-key-file, or --allow-unencrypted")
+    if opened.keys.writingKeyID.isEmpty, !archive.allowUnencrypted, !allowUnencryptedBackups {
+      if needsKey {
+        throw Failure.badArguments(
+          "the other backups are encrypted: give --backup-key-file, or --allow-unencrypted")
+      }
+      if catalog.backups.isEmpty, !variableAllowsUnencrypted {
+        throw Failure.badArguments(
+          "a backup holds all Secrets: give --backup-key-file, or --allow-unencrypted-backups")
+      }
     }
     // A restore starts from the newest backup, and needs the members' key for the changes after it.
     if let needed = catalog.keyID, !opened.keys.ids.isEmpty, !opened.keys.canContinue(after: needed)
@@ -87,6 +102,13 @@ struct BackupCreate: AsyncParsableCommand {
     Output.write(
       "backup \(backup.id) of timeline \(timeline) created: revision \(revision), \(ByteCount.text(backup.storedBytes))\n"
     )
+  }
+
+  /// The member's choice holds only for its own target.
+  private var variableAllowsUnencrypted: Bool {
+    let environment = archive.usesMemberSettings ? Session.environment : Subprocess.environment
+    let value = environment["KEELSON_ALLOW_UNENCRYPTED_BACKUPS", default: ""]
+    return ["true", "t", "1"].contains(value.lowercased())
   }
 
   private static func download(

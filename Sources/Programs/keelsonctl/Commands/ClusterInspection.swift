@@ -190,7 +190,7 @@ struct ClusterInspection {
   private func checkBackups(_ reports: [Report]) -> Verdict {
     let flag = UniformFlag(
       "--backup-target", on: reports.map { ($0.name, $0.metrics["archive_enabled"] == 1) })
-    let isExpected = Session.environment["KEELSON_BACKUP_TARGET"]?.isEmpty == false
+    let isExpected = ArchiveOptions.configuredTarget != nil
     if flag.isUnused, !isExpected {
       return (.skipped, "no member has --backup-target")
     }

@@ -117,10 +117,8 @@ struct ClusterStatus {
   var hasBackupTarget: Bool { !backupTarget.isUnused }
   var backups: Value? { leader?.report?["backups"] }
 
-  /// The time of the newest file that any member has written to its `--backup-dir`.
-  var lastSnapshotFile: ByteString? {
-    members.compactMap { $0.report?["lastSnapshotFile"]?.string }.max()
-  }
+  /// Each member has its own. This is the leader's, unless the cluster has a target.
+  var localArchive: Value? { hasBackupTarget ? nil : fact("localArchive") }
 
   /// The certificates of all members, the first to expire first.
   var certificates: [Value] {
@@ -172,7 +170,7 @@ struct ClusterStatus {
     }
     let described = problems.map { $0.fields.with("members", .array($0.members.map(Value.string))) }
     let backups = (backups ?? .emptyObject).with("enabled", .bool(hasBackupTarget))
-      .with("lastSnapshotFile", lastSnapshotFile.map(Value.string))
+      .with("local", localArchive)
 
     return Value.object([
       "health": .string(health.rawValue), "members": .array(rows), "problems": .array(described),

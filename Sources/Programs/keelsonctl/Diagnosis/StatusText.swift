@@ -47,7 +47,6 @@ struct StatusText {
       ("Backups", backups),
       ("Full backups", status.backups.flatMap(fullBackups)),
       ("Last drill", status.backups.flatMap(drill)),
-      ("Snapshot file", status.lastSnapshotFile.map(moment)),
       ("Certificates", certificates),
     ]
     let lines = rows.compactMap { label, text -> ByteString? in
@@ -75,6 +74,10 @@ struct StatusText {
   }
 
   private var backups: ByteString? {
+    if let local = status.localArchive {
+      let since = local["since"]?.string.map { " since \(moment($0))" } ?? ""
+      return "local\(since); they survive the disk only with --backup-target"
+    }
     guard status.hasBackupTarget else { return "off; start the members with --backup-target" }
     guard let backups = status.backups else { return nil }
 

@@ -70,7 +70,7 @@ struct KubeHistory: AsyncParsableCommand {
     valueName: "name", help: "Only the changes by this user, also while impersonating another.")
   var author: String?
 
-  @Flag(help: "Also read the member's backup target. --since does that by itself if it must.")
+  @Flag(help: "Also read the member's backups. --since does that by itself if it must.")
   var fromBackups = false
 
   @Argument(help: "A kind and a name.", completion: KubeQuery.kindCompletion)
@@ -96,7 +96,7 @@ struct KubeHistory: AsyncParsableCommand {
       Output.writeError(
         "Note: with an object, --user is the login; --author \(name) selects changes\n")
     }
-    let source = try await source.open(global)
+    let source = try await open(global)
     let query = try await KubeQuery(words, command: "history", in: source)
     guard query.isOne, let request = query.requests.first, let name = request.names.first else {
       throw Failure.badArguments("kube history command needs the kind and the name of one object")
@@ -136,6 +136,17 @@ struct KubeHistory: AsyncParsableCommand {
     gaps.report(of: isComplete ? nil : "versions")
   }
 
+  /// Through the etcd API, the command reads the member's backups itself.
+  private func open(_ global: ConnectionOptions) async throws -> any ObjectSource {
+    var source = source
+    if fromBackups, source.snapshot == nil, source.server.kube.kubeconfig == nil,
+      Plugin.flags == nil
+    {
+      source.archive = try await source.archive.caughtUp(with: global)
+    }
+    return try await source.open(global)
+  }
+
   private func selection() throws -> HistoryQuery {
     var selection = HistoryQuery()
     selection.author = try author.map(Self.userName)
@@ -173,7 +184,7 @@ struct KubeHistory: AsyncParsableCommand {
       throw Failure.badArguments(
         "a list of changes is a table up to now; -o, --at and --revision need an object")
     }
-    let source = try await Plugin.$flags.withValue(flags) { try await self.source.open(global) }
+    let source = try await Plugin.$flags.withValue(flags) { try await open(global) }
     if !words.isEmpty {
       let requests = try await KubeQuery(words, command: "history", in: source).requests
       guard requests.count == 1 else {

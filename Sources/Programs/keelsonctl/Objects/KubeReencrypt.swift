@@ -58,15 +58,16 @@ struct KubeReencrypt: AsyncParsableCommand {
     guard keys.outages.isEmpty else {
       throw Failure(.error, "the current KMS key is not known")
     }
-    let hasTarget =
-      archive.target != nil || !Session.environment["KEELSON_BACKUP_TARGET", default: ""].isEmpty
-    let target = hasTarget ? try archive.open() : nil
+    let hasTarget = archive.target != nil || ArchiveOptions.configuredTarget != nil
+    var target = hasTarget ? try archive.open() : nil
     let store = try await KeelsonStore(global, keys, for: .unconfirmed)
     do {
       try await check(keys.writers, in: store)
       let failures = try await rewriteAll(in: store)
       var usage = KeyUsage(keys)
       try await usage.addStore(store.client)
+      // The local archive has old values too. If it cannot be read here, the report says so.
+      if !hasTarget { target = await archive.localArchive(of: store.client) }
       if let target { try usage.add(target, only: archive.timelineID()) }
       for path in snapshot { try usage.add(snapshot: ByteString(path)) }
       Output.write(usage.report)

@@ -29,6 +29,7 @@ enum FlagTable {
     "dest-insecure-transport", "diff", "prune", "watch", "watch-only", "output-watch-events",
     "no-headers", "show-labels", "show-kind", "show-managed-fields", "ignore-not-found", "all",
     "force", "learner", "promote-when-ready", "replace", "cut-over", "overwrite", "without-users",
+    "allow-unencrypted-backups",
     "auto-compact", "start", "from-backups", "skip-key-check", "delete-volumes",
     "auto-defrag", "yes", "allow-unencrypted", "finish", "restart", "encrypt", "include-secrets",
   ]

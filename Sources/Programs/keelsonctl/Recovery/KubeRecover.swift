@@ -28,7 +28,7 @@ struct KubeRecover: AsyncParsableCommand {
       cannot be recovered, the command writes the others, and the exit code is 1. If owners return with \
       their dependents, restart kube-controller-manager first: the command refuses otherwise.
 
-      With the etcd API, --backup-target or --snapshot takes the place of --from-backups.
+      With the etcd API, this command reads the backups itself, or those in --backup-target or --snapshot.
       """,
     examples: [
       "keelsonctl kube recover namespace/shop",

@@ -25,7 +25,7 @@ struct KubeUndo: AsyncParsableCommand {
       others have changed since, marks it with !, and exits with 1.
 
       It uses the store's history since the last compaction. For an older period, give \
-      --from-backups. With the etcd API, --backup-target or --snapshot takes its place.
+      --from-backups. With the etcd API, --backup-target or --snapshot names other backups.
       """,
     examples: [
       "keelsonctl kube undo --since 15m --author ann",

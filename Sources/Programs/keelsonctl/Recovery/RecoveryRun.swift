@@ -77,10 +77,10 @@ struct RecoveryRun {
   private func runThroughEtcd(
     _ request: RecoveryRequest, _ selecting: Selector, _ dialog: RecoveryDialog
   ) async throws {
-    if fromBackups {
-      throw Failure.badArguments(
-        "--from-backups needs --kubeconfig; with the etcd API, give --backup-target")
+    if fromBackups, snapshot != nil {
+      throw Failure.badArguments("--snapshot and --from-backups exclude each other")
     }
+    let archive = fromBackups ? try await self.archive.naming(backupsOf: global) : self.archive
     let store = try await KeelsonStore(
       global, server.encryption.keys(), for: dryRun ? nil : yes ? .confirmed : .unconfirmed)
     if let mirror = try await store.mirrorState() {
@@ -122,7 +122,7 @@ struct RecoveryRun {
     store.mayHaveRetiredKeys = !skipKeyCheck
     var recovery = StoreRecovery(
       request, in: store, history: EtcdHistory(store), keys: keys,
-      olderStates: "--backup-target or --snapshot")
+      olderStates: "--from-backups, --backup-target or --snapshot")
     if case .history = origin, keys.prefix.isStandard,
       let keysSince = (try? await client.get(EncryptionRecord.key))?.modRevision
     {

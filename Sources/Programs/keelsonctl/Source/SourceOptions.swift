@@ -25,7 +25,7 @@ struct SourceOptions: ParsableArguments {
     guard state.backupName != nil, archive.target == nil, snapshot == nil,
       server.kube.kubeconfig == nil, Plugin.flags == nil
     else { return }
-    archive.target = Session.environment["KEELSON_BACKUP_TARGET"].flatMap { $0.isEmpty ? nil : $0 }
+    archive.target = ArchiveOptions.configuredTarget
   }
 
   /// Checks that the flags fit together, and returns the moment that they select.

@@ -22,8 +22,7 @@ final class HealthSampler: Sendable {
   func run() async throws {
     var (thresholds, learners) = (MetricThresholds(), LearnerLag())
     while !health.isReported(.shuttingDown) {
-      let (values, seconds) = recent.takeSample()
-      health.report(thresholds.problems(in: values, at: seconds), from: .metrics)
+      health.report(thresholds.problems(in: recent.takeSample()), from: .metrics)
       let status = member.status
       let lag = learners.problem(with: member.learnerProgress, committed: status.commitIndex)
       let space = checkDisks(storeBytes: status.sizeOnDiskBytes)

@@ -4,10 +4,8 @@ internal import KeelsonMember
 struct MetricThresholds {
   /// The counter of leader changes in each sample of the last half hour.
   private var leaderChanges: [Double] = []
-  private var snapshots = (successes: 0.0, failuresUntilThen: 0.0)
 
-  /// - Parameter now: the time of the sample, in Unix seconds.
-  mutating func problems(in sample: [String: Double], at now: Double) -> [Problem] {
+  mutating func problems(in sample: [String: Double]) -> [Problem] {
     func value(_ name: String) -> Double { sample[name] ?? 0 }
     var found: [Problem] = []
 
@@ -46,19 +44,6 @@ struct MetricThresholds {
     if value("keelson_archive_backup_overdue_seconds") > 3_600 {
       let advice = "Check that the backup target has room. The leader’s log has the error."
       found.append(Problem(.backupOverdue, .warning, "a full backup is overdue", advice: advice))
-    }
-
-    let successes = value("keelson_backup_successes_total")
-    let failures = value("keelson_backup_failures_total")
-    if successes != snapshots.successes { snapshots = (successes, failures) }
-    let interval = value("keelson_backup_interval_seconds")
-    let newest = value("keelson_backup_last_success_timestamp_seconds")
-    let age = now - (newest > 0 ? newest : value("process_start_time_seconds"))
-    let advice = "Check that --backup-dir is writable and has room. The member’s log has the error."
-    if interval > 0, age > 2 * interval + 600 {
-      found.append(Problem(.snapshotOverdue, .error, "backups are overdue", advice: advice))
-    } else if failures > snapshots.failuresUntilThen {
-      found.append(Problem(.snapshotFailed, .warning, "the last backup failed", advice: advice))
     }
     return found
   }

@@ -15,7 +15,6 @@ final class RecentMetrics: Sendable {
     "etcd_network_active_peers", "etcd_network_peer_round_trip_time_seconds",
     "etcd_server_has_leader", "etcd_server_id", "etcd_server_is_leader", "etcd_server_is_learner",
     "etcd_server_leader_changes_seen_total", "etcd_server_quota_backend_bytes",
-    "keelson_backup_failures_total", "keelson_backup_successes_total",
     "keelson_build_info", "keelson_slow_requests_by_step_total", "keelson_slow_requests_total",
     "process_cpu_seconds_total", "process_resident_memory_bytes", "process_start_time_seconds",
   ]
@@ -25,7 +24,7 @@ final class RecentMetrics: Sendable {
   ]
   /// The metrics that are sampled for `MetricThresholds` and the web page, but have no history.
   private static let current: Set = [
-    "keelson_backup_interval_seconds", "keelson_backup_last_success_timestamp_seconds",
+    "keelson_local_archive_restorable_since_timestamp_seconds",
     "keelson_etcd_port_unauthenticated",
     "keelson_archive_enabled", "keelson_archive_active", "keelson_archive_restorable_age_seconds",
     "keelson_archive_last_backup_timestamp_seconds", "keelson_archive_backup_overdue_seconds",
@@ -40,15 +39,15 @@ final class RecentMetrics: Sendable {
 
   init(_ metrics: MetricRegistry) { self.metrics = metrics }
 
-  /// Adds a sample of the registry, and returns it with its Unix time.
-  func takeSample() -> (values: [String: Double], seconds: Double) {
+  /// Adds a sample of the registry, and returns it.
+  func takeSample() -> [String: Double] {
     var now = timespec()
     unsafe clock_gettime(CLOCK_REALTIME, &now)
     let values = add(
       metrics.exposition(of: Self.single.union(Self.summed)),
       at: Int64(now.tv_sec) * 1_000 + Int64(now.tv_nsec) / 1_000_000)
     let current = Self.values(in: metrics.exposition(of: Self.current))
-    return (values.merging(current) { $1 }, Double(now.tv_sec))
+    return values.merging(current) { $1 }
   }
 
   /// Adds a sample from a Prometheus text exposition, and returns its values.

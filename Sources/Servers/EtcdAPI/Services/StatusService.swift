@@ -22,6 +22,6 @@ struct StatusService: Sendable {
   }
 
   private func backupTarget(_: Google_Protobuf_Empty, _ call: ServerCall) {
-    call.respond(Google_Protobuf_StringValue(context.configuration.backupTarget))
+    call.respond(Google_Protobuf_StringValue(context.configuration.backupTarget()))
   }
 }

@@ -153,6 +153,10 @@ public struct MemberConfiguration: Sendable {
   public var compactionPolicy: @Sendable (Store) -> AutoCompaction? = { _ in nil }
   /// Whether the changes of leases, users and roles are recorded for a backup archive.
   public var keepsJournal = false
+  /// Whether the finalization of an upgrade waits for a full backup.
+  package var backsUpBeforeUpgrade = false
+  /// Returns why `--force-new-cluster` must not act on this data, or nil. It may block.
+  package var objectionToForcing: @Sendable (Survivor, Store) -> String? = { _, _ in nil }
   /// The total size of the engine's block cache and write buffer.
   public var engineCacheBytes = 64 * 1024 * 1024
   /// Whether the engine is in memory instead of RocksDB. The member starts faster, and its directory cannot be opened again.

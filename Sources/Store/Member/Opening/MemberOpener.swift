@@ -107,6 +107,16 @@ struct MemberOpener {
       throw .file(reason: error.description)
     }
 
+    if opening == .forceNewCluster {
+      let survivor: Survivor
+      do throws(LogError) { survivor = try Survivor(found, log, store) } catch {
+        throw MemberError(StorageError(error, directory: directory.path))
+      }
+      if let reason = configuration.objectionToForcing(survivor, store) {
+        throw .file(reason: reason)
+      }
+    }
+
     do throws(ReplicaError) {
       switch opening {
       case .run: replica = found

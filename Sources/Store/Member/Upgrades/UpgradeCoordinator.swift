@@ -138,7 +138,7 @@ package final class UpgradeCoordinator: Sendable {
   /// Returns whether the target, if there is one, has a fresh backup in the old level's format.
   private func isBackedUp(at level: FeatureLevel) -> Bool {
     // Continuous backups need timelines, and the releases without those cannot read a target.
-    guard shared.configuration.keepsJournal, level >= .timelines else { return true }
+    guard shared.configuration.backsUpBeforeUpgrade, level >= .timelines else { return true }
     let now = clock.now()
     var attempt = state.withLock { $0.attempt } ?? Attempt(usedAt: now)
     if attempt.backup.phase == .waiting, let step = state.withLock({ $0.backupStep }) {

@@ -16,7 +16,7 @@ public struct RevisionTimes: Hashable, Sendable {
   }
 
   /// The resolution of revision times. The leader logs a new timestamp before a write if the last one is this old.
-  static let resolutionNanoseconds: Int64 = 100_000_000
+  package static let resolutionNanoseconds: Int64 = 100_000_000
   /// The number of time spans at which old ones are merged. Constant writes reach it in 109 minutes without compaction.
   static let spansMax = 65_536
   /// The minimum ratio of a merged time span's age to its length. It leaves fewer than 30,000 spans for a year.

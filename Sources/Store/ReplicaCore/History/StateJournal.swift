@@ -5,7 +5,7 @@ internal import KeelsonPrimitives
 /// The recent changes of leases, users and roles, from which a backup archive continues after a restart or a leader
 /// change (ADR 19).
 ///
-/// Only members with a backup target keep one. In the engine's meta table, `replica/journal/` holds the log index after
+/// Only members that may write an archive keep one. In the engine's meta table, `replica/journal/` holds the log index after
 /// which the journal is complete, and `replica/journal/INDEX` each entry. Indexes are 64 bits, big-endian.
 struct StateJournal: Sendable {
   private static let prefix = Bytes("replica/journal/".utf8)

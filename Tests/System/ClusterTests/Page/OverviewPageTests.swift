@@ -175,11 +175,8 @@ struct OverviewPageTests {
     for words in [["ca"], ["server", "127.0.0.1", "--days", "3"]] {
       #expect(try await run(control, ["pki"] + words + ["--dir", folder.path]).code == 0)
     }
-    // No folder can be made below a file.
-    let obstacle = folder.path + "/backups"
-    try Data().write(to: URL(filePath: obstacle))
     let flags = [
-      "--backup-dir", obstacle + "/m1", "--backup-interval=1s", "--quota-backend-bytes=200000",
+      "--backup-interval=1s", "--quota-backend-bytes=200000",
       "--backup-target", "file://\(folder.path)", "--cert-file",
       folder.path + "/server.crt", "--key-file", folder.path + "/server.key",
     ]
@@ -190,8 +187,8 @@ struct OverviewPageTests {
       }
       try await Browser.with { browser in
         try await browser.open("http://\(server.endpoint)/")
-        try await browser.waits(for: "The last backup failed", refreshing: true)
-        try await browser.waits(for: "The server certificate expires within 3 days")
+        try await browser.waits(
+          for: "The server certificate expires within 3 days", refreshing: true)
         try await browser.waits(for: "Raise --quota-backend-bytes")
         try await browser.waits(for: "Newest restorable moment")
         try await browser.waits(for: "passed", seconds: 300)

@@ -59,7 +59,9 @@ struct EncryptionAtRestTests {
 
     let folder = cluster.folder.path
     try await cluster.keelsonctl("snapshot save \(folder)/snapshot.db").succeeded()
-    try await cluster.keelsonctl("backup create --target file://\(second.path)").succeeded()
+    try await cluster.keelsonctl(
+      "backup create --allow-unencrypted-backups --target file://\(second.path)"
+    ).succeeded()
     // A shutdown cancels the first full backup, and gives the last uploads only two seconds.
     let revision = try await cluster.currentRevision()
     try await waitUntil("revision \(revision) in the archive", seconds: 300) {
@@ -91,7 +93,8 @@ struct EncryptionAtRestTests {
   @Test("a key is rotated without a restart, and reencrypt says when the old one can go")
   func rotation() async throws {
     let file = try KeyFile(["secrets": [old]])
-    let cluster = try await KubernetesCluster(flags: file.flags)
+    // A local archive would need the old key for a week.
+    let cluster = try await KubernetesCluster(flags: file.flags + ["--backup-target=none"])
     for name in ["a", "b", "c"] { try await cluster.createSecret(name).succeeded() }
     let lease = try await cluster.keelsonctl("lease grant 3600").succeeded().words[1]
     try await cluster.keelsonctl("put /registry/secrets/default/b --ignore-value --lease \(lease)")
@@ -138,7 +141,8 @@ struct EncryptionAtRestTests {
     let backups = try TemporaryDirectory()
     defer { withExtendedLifetime(backups) {} }
     let target = "file://" + backups.path
-    try await cluster.keelsonctl("backup create --target \(target)").succeeded()
+    try await cluster.keelsonctl("backup create --allow-unencrypted-backups --target \(target)")
+      .succeeded()
     #expect(
       try await cluster.keelsonctl("kube reencrypt --target \(target)", file).succeeded().hasSuffix(
         "k1: no longer needed\n"))

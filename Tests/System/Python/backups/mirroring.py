@@ -193,7 +193,7 @@ class Faults(EtcdCase):
 
         # A later full backup does not make the time before it known.
         stalled = stamp(time.time())
-        must_run(KEELSONCTL, self.copy, "backup", "create", self.target)
+        must_run(KEELSONCTL, self.copy, "backup", "create", "--allow-unencrypted-backups", self.target)
         self.assert_unknown(stalled)
         self.assertIn("did not see its source after", run(KEELSONCTL, "kube", "get", "cm", self.target).stderr)
         self.mirror.child.send_signal(signal.SIGCONT)
@@ -355,7 +355,7 @@ class Copy(EtcdCase):
         self.put("a", "2")
         self.assertEqual(self.control("kube", "history", "cm/a", "-o", "table").count("system:anonymous"), 3)
         self.control("kube", "get", "cm/a", "--revision=3")
-        self.control("backup", "create", self.target)
+        self.control("backup", "create", "--allow-unencrypted-backups", self.target)
         must_run(KEELSONCTL, "kube", "get", "cm/a", self.target)
         self.refused("is not a mirror's copy", KEELSONCTL, f"--endpoints={self.source_url}", "mirror", self.copy_url)
 

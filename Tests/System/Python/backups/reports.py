@@ -581,7 +581,7 @@ class Reports(Case):
         write("prices")
         self.member.must("PATCH", MAPS + "/prices", {"data": {"tea": "new"}})
         self.member.must("DELETE", MAPS + "/prices")
-        self.control("backup", "create", target)
+        self.control("backup", "create", "--allow-unencrypted-backups", target)
         compacted = write("first")
         self.control("compaction", write("second"))
         self.control("backup", "create", target)
@@ -603,7 +603,7 @@ class Reports(Case):
         self.control("snapshot", "restore", snapshot, "--data-dir", self.member.data, "--no-mark-compacted")
         self.member.start()
         self.member.must("DELETE", MAPS + "/prices")
-        self.control("backup", "create", target)
+        self.control("backup", "create", "--allow-unencrypted-backups", target)
 
         recover = ["kube", "recover", "configmap/prices", "--yes", target]
         self.assertIn("not in the archive", self.control(*recover, f"--revision={created + 10_000}", code=1))

@@ -41,7 +41,7 @@ class MemberMachine(Commands):
         # Another target gets neither the member's key nor its credentials.
         (self.folder / "other").mkdir()
         self.environment["KEELSON_BACKUP_TARGET"] = f"file://{self.folder}/other"
-        self.command("keelsonctl backup create")
+        self.command("keelsonctl backup create --allow-unencrypted-backups")
         self.key.unlink()
         self.command("keelsonctl backup verify")
 

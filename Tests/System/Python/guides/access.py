@@ -136,7 +136,7 @@ class ManageCertificates(guide.Guide):
 
 class EncryptSecrets(guide.Guide):
     page = "access/encrypt-secrets.md"
-    setup = "start_member\nkubectl create secret generic earlier --from-literal password=swordfish"
+    setup = "start_member\nkubectl create secret generic earlier --from-literal password=swordfish\narchived"
     values = {name: base64.b64encode(name.encode().ljust(32)).decode() for name in ("FIRST_KEY", "SECOND_KEY")}
     before = {"--dry-run": 'keelsonctl compaction "$(revision)"'}
     check = """
@@ -225,7 +225,8 @@ class Permissions(guide.Guide):
     page = "reference/permissions.md"
     setup = """
         install -d -o keelson /var/backups/keelson
-        setting KEELSON_BACKUP_TARGET=file:///var/backups/keelson
+        openssl rand -base64 32 | install -m 640 -g keelson /dev/stdin /etc/keelson/backup.key
+        setting KEELSON_BACKUP_TARGET=file:///var/backups/keelson KEELSON_BACKUP_KEY_FILE=/etc/keelson/backup.key
         export KEELSONCTL_ENDPOINTS=127.0.0.1:2379
         start_member
     """ + TEAM + "kubectl --kubeconfig ann.kubeconfig create configmap settings"

@@ -57,7 +57,7 @@ STEPS = [
     ("Read-only file system", f"keelson --data-dir second {OTHER_PORTS} --log-outputs /run/read-only/log"),
     ("", "prints ReadWritePaths keelson --data-dir second --log-outputs /run/read-only/log\n"
          f"prints ReadWritePaths keelson --data-dir /run/read-only/data {OTHER_PORTS}"),
-    ("the file system is read-only", "keelsonctl backup create --backup-target file:///run/read-only"),
+    ("the file system is read-only", "keelsonctl backup create --allow-unencrypted-backups --backup-target file:///run/read-only"),
     ("", "keelsonctl cluster bootstrap other=127.0.0.1,12379,12380,16443 --dir other"),
     ("x509: certificate signed by unknown authority", "kubectl --certificate-authority other/client/ca.crt get pods"),
     ("it does not speak TLS there", "keelsonctl --endpoints https://127.0.0.1:2379 --dial-timeout 2s get key"),
@@ -100,19 +100,20 @@ STEPS = [
     ("request is too large", "head -c 1900000 /dev/zero | tr '\\0' x | keelsonctl put large"),
     ("history does not reach back that far", "kubectl keelson get configmaps --at 3h"),
     ("has no change by people or their tools that matches", "kubectl keelson undo --since 1h --author nobody --yes"),
-    ("--backup-target is needed", "keelsonctl backup list"),
+    ("--backup-target is needed", "keelsonctl backup list --endpoints 127.0.0.1:1 --dial-timeout 100ms --command-timeout 100ms"),
     ("the server doesn't have a resource type \"backups\"", "kubectl get backups"),
 
     ("", "start_s3"),
     ("does not exist", "AWS_ACCESS_KEY_ID=keelson AWS_SECRET_ACCESS_KEY=keelson-secret "
                        "keelsonctl backup list --backup-target 's3://absent/a?endpoint=http://127.0.0.1:9000'"),
     # A target that has never worked is not healthy, and is a problem long before its minute of grace has passed.
-    ("", "setting KEELSON_BACKUP_TARGET=file:///run/read-only\nsystemctl restart keelson\n"
+    ("need a key, because they hold all Secrets", "setting KEELSON_BACKUP_TARGET=file:///run/read-only\nsystemctl restart keelson"),
+    ("", "setting KEELSON_ALLOW_UNENCRYPTED_BACKUPS=true\nsystemctl restart keelson\n"
          "eventually prints 'uploads fail' keelsonctl status\nfails keelsonctl status\nstarted=$SECONDS\n"
          "eventually prints 'changes are not backed up' keelsonctl status\n[ $((SECONDS - started)) -lt 45 ]"),
     ("", "grep ReadWritePaths /run/keelson.log"),
     # The service can continue what root has started in its target.
-    ("", "install -d -o keelson /mnt/first\nkeelsonctl backup create --backup-target file:///mnt/first\n"
+    ("", "install -d -o keelson /mnt/first\nkeelsonctl backup create --allow-unencrypted-backups --backup-target file:///mnt/first\n"
          "[ -z \"$(find /mnt/first -user root)\" ]"),
     ("", "install -d -o keelson /mnt/backups\nopenssl rand -base64 32 > wrong.key\n(umask 77; openssl rand -base64 32 > /etc/keelson/key)\n"
          "setting KEELSON_BACKUP_TARGET=file:///mnt/backups KEELSON_BACKUP_KEY_FILE=/etc/keelson/key"),
@@ -129,12 +130,13 @@ STEPS = [
     ("", f"fails prints 'by mistake' {RESTORE}"),
     ("required revision has been compacted", "keelsonctl get key --rev 1"),
 
-    ("", "systemctl stop keelson\nrm -r /var/lib/keelson/member\nstart_member\n"
-         "eventually prints 'started by mistake' keelsonctl backup list"),
+    ("has backups with newer writes", "systemctl stop keelson\nrm -r /var/lib/keelson/member\nsystemctl start keelson"),
+    ("", "setting KEELSON_NEW_STORE=true\nstart_member\n"
+         "eventually prints 'started by mistake' keelsonctl backup list\neventually sh -c 'ls /mnt/backups/*/marks/new-store'"),
     ("that was started by mistake", RESTORE),
     # After a second empty start, the warning still names the timeline with the data, also in a restore.
     ("", "timelines() { keelsonctl backup list | sed -n 's/^Timeline //p'; }\nwith_data=$(timelines | sed -n 2p)\n"
-         "systemctl stop keelson\nrm -r /var/lib/keelson/member\nstart_member\n"
+         "systemctl stop keelson\nrm -r /var/lib/keelson/member /mnt/backups/*/marks/new-store\nstart_member\n"
          "has_four() { [ $(timelines | wc -l) = 4 ]; }\neventually has_four\n"
          f'prints "revision than $with_data" {RESTORE} --timeline $(timelines | tail -n 1)'),
 

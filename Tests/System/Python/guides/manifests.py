@@ -36,8 +36,7 @@ class CheckInCI(guide.Guide):
 class SeeHistoryAndUndo(guide.Guide):
     page = "manifests/see-history-and-undo.md"
     setup = """
-        install -d -o keelson /var/backups/keelson
-        setting KEELSON_BACKUP_TARGET=file:///var/backups/keelson KEELSON_BACKUP_UPLOAD_INTERVAL=100ms
+        setting KEELSON_BACKUP_UPLOAD_INTERVAL=100ms
         start_member"""
     before = {
         "patch configmap": "created=$(revision)",
