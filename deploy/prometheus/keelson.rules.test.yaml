@@ -104,6 +104,8 @@ tests:
       - {series: 'keelson_problem{job="keelson", instance="objects_skipped", problem="objects_skipped"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="key_mismatch", problem="key_mismatch"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="backup_key_mismatch", problem="backup_key_mismatch"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="backups_unencrypted", problem="backups_unencrypted"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="local_archive_stopped", problem="local_archive_stopped"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="keys_not_applied", problem="keys_not_applied"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="authentication_not_applied", problem="authentication_not_applied"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="authorization_not_applied", problem="authorization_not_applied"}', values: '1x30'}
@@ -146,6 +148,8 @@ tests:
           - {labels: '{alertname="KeelsonObjectsSkipped", instance="objects_skipped"}', value: 1}
           - {labels: '{alertname="KeelsonEncryptionKeyMismatch", instance="key_mismatch"}', value: 1}
           - {labels: '{alertname="KeelsonBackupKeyMismatch", instance="backup_key_mismatch"}', value: 1}
+          - {labels: '{alertname="KeelsonBackupsAreUnencrypted", instance="backups_unencrypted"}', value: 1}
+          - {labels: '{alertname="KeelsonLocalArchiveStopped", instance="local_archive_stopped"}', value: 1}
           - {labels: '{alertname="KeelsonEncryptionKeysNotApplied", instance="keys_not_applied"}', value: 1}
           - {labels: '{alertname="KeelsonAuthenticationNotApplied", instance="authentication_not_applied"}', value: 1}
           - {labels: '{alertname="KeelsonAuthorizationNotApplied", instance="authorization_not_applied"}', value: 1}

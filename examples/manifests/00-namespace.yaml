@@ -5,6 +5,8 @@ metadata:
   name: shop
   labels:
     team: storefront
+    # Without this, a user who may create pods here could take over a node.
+    pod-security.kubernetes.io/enforce: baseline
 ---
 apiVersion: v1
 kind: ResourceQuota

@@ -1,12 +1,12 @@
 internal import Dispatch
 internal import KeelsonArchive
+internal import KeelsonCommandRuntime
 internal import KeelsonEnvironment
 internal import KeelsonJobs
 internal import KeelsonMVCC
 internal import KeelsonMember
 internal import KeelsonPrimitives
 internal import KeelsonReplicaCore
-internal import KeelsonURLs
 
 /// Refuses to start a history that would replace a member's backups, or be backed up without a key.
 struct BackupGuard: Sendable {
@@ -97,12 +97,8 @@ struct BackupGuard: Sendable {
       ("--data-dir", absolutePath(settings.member.dataDirectory)),
       ("--wal-dir", settings.member.logDirectory.map(absolutePath)),
     ]
-    let words = options.compactMap { flag, value in value.map { "\(flag) \(Self.quoted($0))" } }
+    let words = options.compactMap { flag, value in value.map { "\(flag) \(ShellWord.quoted($0))" }
+    }
     return "keelsonctl backup restore " + words.joined(separator: " ")
-  }
-
-  private static func quoted(_ word: String) -> String {
-    let isPlain = word.utf8.allSatisfy { isUnreserved($0) || "/:%".utf8.contains($0) }
-    return isPlain ? word : "'" + word.replacing("'", with: #"'\''"#) + "'"
   }
 }

@@ -222,6 +222,22 @@ groups:
         annotations:
           summary: Keelson at {{ $labels.instance }} lacks the key of its cluster's backups.
           description: The member's log names the fingerprints. Give all members the same --backup-key-file, and remove no key from it yet.
+      - alert: KeelsonBackupsAreUnencrypted
+        expr: keelson_problem{job=~".*keelson.*", problem="backups_unencrypted"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Keelson at {{ $labels.instance }} uploads its Secrets without encryption.
+          description: Give all members a --backup-key-file.
+      - alert: KeelsonLocalArchiveStopped
+        expr: keelson_problem{job=~".*keelson.*", problem="local_archive_stopped"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Keelson at {{ $labels.instance }} keeps no backups.
+          description: The member's log says why. Enlarge the disk, or set --backup-target.
       - alert: KeelsonArchiveIsNotChecked
         expr: keelson_archive_check_age_seconds{job=~".*keelson.*"} > 600
         for: 1m

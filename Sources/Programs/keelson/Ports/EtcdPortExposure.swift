@@ -48,7 +48,7 @@ final class EtcdPortExposure: Sendable {
   }
 
   private func update() {
-    guard servesKubernetes || holdsKubernetesObjects else {
+    guard servesKubernetes || member.store.holdsObjects else {
       return health.report([], from: .etcdPort)
     }
 
@@ -58,11 +58,6 @@ final class EtcdPortExposure: Sendable {
     let problem = Self.problem(
       clientURLs: hasLogin ? [] : clientURLs, peerURLs: answersPeers ? peerURLs : [])
     health.report([problem], from: .etcdPort)
-  }
-
-  private var holdsKubernetesObjects: Bool {
-    let key = Bytes("/registry/namespaces/kube-system".utf8)
-    return member.store.get(key, in: 0..<key.count).record != nil
   }
 
   /// Returns nil if no URL is open.

@@ -9,8 +9,6 @@ enum OutputFormat: String, CaseIterable {
 /// The effective settings from the flags and the environment.
 struct Settings {
   var endpoints: [String]
-  /// Whether neither a flag nor a variable names a server.
-  var hasDefaultEndpoint: Bool
   var format: OutputFormat
   var isHexadecimal: Bool
   var commandTimeout: Duration
@@ -40,7 +38,6 @@ struct Settings {
       try sources.duration("command-timeout", options.commandTimeout) ?? .seconds(5)
     let records = try Self.records(options, sources)
     endpoints = try Self.endpoints(options, sources, records)
-    hasDefaultEndpoint = records == nil && sources.text("endpoints", options.endpoints) == nil
 
     var tls = try Self.tls(options, sources)
     // SRV records can be forged, so secure discovery requires a certificate for the domain, as in etcdctl.

@@ -26,6 +26,7 @@ class Machine:
         if "ENCRYPTION_PROVIDER_CONFIG" in self.settings:
             self.kube_port = next(PORTS)
             self.settings["LISTEN_KUBE_URLS"] = f"https://127.0.0.1:{self.kube_port}"
+            self.settings["ALLOW_UNAUTHENTICATED_ETCD"] = "true"
         if separate_log:
             (self.log_disk / "lost+found").mkdir(parents=True)
             self.settings["WAL_DIR"] = self.log_disk

@@ -51,7 +51,7 @@ stop() {
 
 # launch NAME [FLAG...] starts a member, whose data directory is NAME unless a flag names another.
 launch() {
-  keelson --data-dir "$1" --unsafe-no-fsync "${@:2}" >"$1.log" 2>&1 &
+  keelson --data-dir "$1" --unsafe-no-fsync --listen-client-urls http://localhost:2379 --allow-unauthenticated-etcd "${@:2}" >"$1.log" 2>&1 &
   echo $! >"$1.pid"
 }
 

@@ -30,11 +30,11 @@ class AddUsersAndTeams(guide.Guide):
     setup = "systemctl start keelson"
     before = {"kubectl keelson user ann": "eventually kubectl get configmap/kube-root-ca.crt serviceaccount/default -n shop"}
     codes = {"can bob": 1}
-    # The reader of a test is root, and cannot type a password.
-    values = {'"$USER"': "root", "user add root": "user add root:secret", "--user root": "--user root:secret"}
+    # The reader of a test is root.
+    values = {'"$USER"': "root"}
     check = """
         kubectl get namespaces
-        prints 'user name is empty' keelsonctl get /registry/ --prefix
+        fails setpriv --reuid 1000 keelsonctl --endpoints unix:///var/lib/keelson/etcd.sock --dial-timeout 1s get /registry/ --prefix
         prints Forbidden kubectl --kubeconfig bob.kubeconfig get configmaps
         test "$(stat -c %a keelson.kubeconfig ann.kubeconfig ci.kubeconfig | sort -u)" = 600
     """
@@ -227,7 +227,7 @@ class Permissions(guide.Guide):
         install -d -o keelson /var/backups/keelson
         openssl rand -base64 32 | install -m 640 -g keelson /dev/stdin /etc/keelson/backup.key
         setting KEELSON_BACKUP_TARGET=file:///var/backups/keelson KEELSON_BACKUP_KEY_FILE=/etc/keelson/backup.key
-        export KEELSONCTL_ENDPOINTS=127.0.0.1:2379
+        export KEELSONCTL_ENDPOINTS=unix:///var/lib/keelson/etcd.sock
         start_member
     """ + TEAM + "kubectl --kubeconfig ann.kubeconfig create configmap settings"
     before = {"history-reader.yaml": "prints forbidden kubectl keelson history configmap/settings --kubeconfig ann.kubeconfig"}

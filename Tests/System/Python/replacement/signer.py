@@ -151,7 +151,7 @@ class ExternalSigner(Case):
         self.assertEqual([key["kid"] for key in member.get("/openid/v1/jwks")["keys"]], ["one"])
 
     def test_conflicting_flags_are_refused(self) -> None:
-        flags = [*Member(self).flags, f"--service-account-signing-endpoint={self.socket}"]
+        flags = [*Member(self).flags, "--allow-unauthenticated-etcd", f"--service-account-signing-endpoint={self.socket}"]
         result = run(PROGRAMS / "keelson", *flags, f"--service-account-signing-key-file={self.folder / 'a'}")
         self.assertIn("cannot be combined", result.stderr)
 
