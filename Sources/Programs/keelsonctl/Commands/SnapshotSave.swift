@@ -19,8 +19,8 @@ struct SnapshotSave: AsyncParsableCommand {
   var words: [String] = []
 
   /// Removed flags, which are parsed in order to name their successor.
-  @Option(help: .private) var backupDir: String?
-  @Option(help: .private) var backupRetention: String?
+  @Option(help: .hidden) var backupDir: String?
+  @Option(help: .hidden) var backupRetention: String?
 
   @OptionGroup(title: "Global options") var global: GlobalOptions
 

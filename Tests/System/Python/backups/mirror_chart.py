@@ -10,7 +10,7 @@ from harness import PEERS, PROGRAMS, Case, must_run, run
 
 CHART = Path(__file__).parents[4] / "charts/keelson-mirror"
 TEMPLATE = [PEERS / "kubernetes/bin/helm", "template", "keelson-mirror", CHART, "--namespace=kube-system", "--kubeconfig=/dev/null"]
-TARGET = "--set=backup.target=s3://backups/prod"
+TARGET = "--set=backup.target=s3://backups/prod,backup.allowUnencrypted=true"
 
 
 def render(*flags: str) -> dict[str, Any]:

@@ -161,7 +161,7 @@ class OneProcess(MirrorCase):
         self.mirror = self.start(
             KEELSON, "mirror", "--source-endpoints", self.secure, f"--source-cacert={self.ca.certificate}",
             f"--source-cert={self.client.certificate}", f"--data-dir={self.folder}/copy", f"--listen-metrics-urls={self.metrics}",
-            "--backup-upload-interval=200ms",
+            "--backup-upload-interval=200ms", "--allow-unencrypted-backups",
             environment={"KEELSON_SOURCE_KEY": str(self.client.key), "KEELSON_BACKUP_TARGET": self.target_url} | environment)
         self.mirror.wait_until(lambda: request(self.metrics, "GET", "/readyz").status == 200)
 
@@ -223,7 +223,7 @@ class OneProcess(MirrorCase):
             self.assertEqual(done.returncode, 2)
         self.refused(
             "absent", KEELSON, "mirror", source, target, f"--source-cacert={self.folder}/absent", f"--data-dir={self.folder}/copy",
-            f"--listen-metrics-urls={self.metrics}")
+            f"--listen-metrics-urls={self.metrics}", "--allow-unencrypted-backups")
 
 
 if __name__ == "__main__":

@@ -42,7 +42,8 @@ class EtcdCase(MirrorCase):
 
     def start_copy(self, *flags: str) -> None:
         self.member, _ = self.start_etcd(
-            PROGRAMS / "keelson", f"--backup-target={self.target_url}", "--backup-upload-interval=200ms", *flags, url=self.copy_url)
+            PROGRAMS / "keelson", f"--backup-target={self.target_url}", "--allow-unencrypted-backups",
+            "--backup-upload-interval=200ms", *flags, url=self.copy_url)
 
     def start_mirror(self, *flags: str) -> None:
         self.mirror = self.start(KEELSONCTL, self.source, "mirror", "--command-timeout=60s", *flags, self.copy_url)

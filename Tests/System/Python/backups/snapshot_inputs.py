@@ -123,7 +123,8 @@ class Listings(Case):
         bucket.is_like_rclone = True
         self.enterContext(unittest.mock.patch.dict(os.environ, CREDENTIALS))
 
-        member, url = self.start_etcd(PROGRAMS / "keelson", f"--backup-target={bucket.url}", "--backup-upload-interval=100ms")
+        member, url = self.start_etcd(
+            PROGRAMS / "keelson", "--allow-unencrypted-backups", f"--backup-target={bucket.url}", "--backup-upload-interval=100ms")
         member.wait_until(lambda: "a restore drill passed" in member.log.read_text())
         must_run(KEELSONCTL, f"--endpoints={url}", "put", "key", "value")
         until(lambda: b"keelson-end 1 2\n" in bucket.objects.values(), "the record of the end")

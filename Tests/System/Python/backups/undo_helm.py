@@ -145,7 +145,8 @@ class Accidents(MirrorCase):
     def test_on_a_mirrored_etcd(self):
         self.now, self.history = self.archived, [self.target]
         self.start_cluster(PEERS / "bin/etcd")
-        _, url = self.start_etcd(PROGRAMS / "keelson", f"--backup-target={self.target_url}", "--backup-upload-interval=200ms")
+        _, url = self.start_etcd(
+            PROGRAMS / "keelson", "--allow-unencrypted-backups", f"--backup-target={self.target_url}", "--backup-upload-interval=200ms")
         self.copy = f"--endpoints={url}"
         self.mirror = self.start(KEELSONCTL, self.source, "mirror", url)
         self.check_accidents()
