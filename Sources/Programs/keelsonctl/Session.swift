@@ -51,8 +51,21 @@ struct Session {
   /// - Parameter cluster: whether to use the client URLs of all members.
   func endpoints(ofCluster cluster: Bool) async throws -> [String] {
     guard cluster else { return settings.endpoints }
-    let urls = try await client.members().members.flatMap(\.clientURLs)
-    return urls.sorted()
+    let members = try await client.members().members
+    let urls = members.flatMap(\.clientURLs).sorted()
+
+    // Such a URL, like the default socket, leads to one member, which would respond for all of them.
+    for url in urls {
+      let names = members.filter { $0.clientURLs.contains(url) }.map(\.name).sorted()
+      guard names.count > 1 else { continue }
+
+      throw Failure(
+        .error,
+        "--cluster cannot reach each member, because \(names.joined(separator: ", ")) have the same"
+          + " client URL, \(url). 'keelsonctl status' checks all members. Run other commands on each"
+          + " member's machine, without --cluster")
+    }
+    return urls
   }
 
   /// The variables that describe the server and its backups.

@@ -55,6 +55,46 @@ struct ClosedPortTests {
     #expect(added.code != 0 && added.errors.contains("the peer port is closed"), "\(added)")
   }
 
+  @Test("the check accepts exactly the socket paths with which a member starts")
+  func longestPath() async throws {
+    let length = 103 - (folder.path + "//etcd.sock").utf8.count
+    let longest = "--data-dir=\(folder.path)/" + String(repeating: "d", count: length)
+    let refused = try await runMember([kubernetes, longest + "d", "--check-settings"])
+    #expect(refused.code == 2 && refused.errors.contains("--data-dir is too long"), "\(refused)")
+
+    #expect(try await runMember([kubernetes, longest, "--check-settings"]).code == 0)
+    try await start([kubernetes, longest]).kill()
+  }
+
+  @Test("one member does not respond for others that have its client URL")
+  func sharedURL() async throws {
+    let shared = "--advertise-client-urls=http://127.0.0.1:\(clientPort)"
+    let peers = [peerPort, LoopbackPorts.next()].map { "http://127.0.0.1:\($0)" }
+    let members = try zip(peers, [clientPort, LoopbackPorts.next()]).enumerated().map {
+      index, urls in
+      try ChildProcess(
+        try Programs.ours("keelson"),
+        [
+          "--name=m\(index)", "--listen-client-urls=http://127.0.0.1:\(urls.1)", shared,
+          "--listen-peer-urls=\(urls.0)", "--initial-advertise-peer-urls=\(urls.0)",
+          "--initial-cluster=m0=\(peers[0]),m1=\(peers[1])",
+        ], in: folder.path)
+    }
+    defer { for member in members { member.kill() } }
+    for member in members { try await member.waitUntilReady() }
+
+    let endpoint = "--endpoints 127.0.0.1:\(clientPort)"
+    try await waitUntil("both client URLs") {
+      try await control("\(endpoint) member list").output
+        .components(separatedBy: ":\(clientPort),").count == 3
+    }
+    for command in ["endpoint health", "endpoint status", "endpoint hashkv", "defrag"] {
+      let result = try await control("\(endpoint) \(command) --cluster")
+      #expect(result.code == 1 && result.output.isEmpty, "\(result)")
+      #expect(result.errors.contains("m0, m1 have the same client URL"), "\(result)")
+    }
+  }
+
   @Test("a TCP port needs authentication, which then stays enabled")
   func login() async throws {
     let refused = try await runMember([kubernetes, tcp])

@@ -8,8 +8,7 @@ internal import Logging
 struct MirrorCommand {
   static let name = "mirror"
 
-  /// Linux allows 107 bytes for the path of a socket.
-  private static let socketURLBytesMax = "unix://".utf8.count + 107
+  private static let socketURLBytesMax = "unix://".utf8.count + DefaultSocket.pathBytesMax
 
   private static let sourceFlags = [
     (name: "source-endpoints", help: "Comma-separated URLs of the etcd. Required."),

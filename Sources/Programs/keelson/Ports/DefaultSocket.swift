@@ -6,15 +6,15 @@ struct DefaultSocket: Sendable {
   let url: ListenURL
   private let path: String
 
-  /// The size of `sun_path`, without the terminating zero.
-  private static let pathBytesMax = 107
+  /// The longest path that SwiftNIO binds, which is less than Linux allows.
+  static let pathBytesMax = 103
 
   init(dataDirectory: String) throws(FlagError) {
     path = MemberSocket.path(inDataDirectory: dataDirectory)
     url = try ListenURL("unix://" + path, flag: "data-dir")
   }
 
-  /// Throws if the kernel cannot bind the path.
+  /// Throws if the path cannot be bound.
   func checkPath() throws(FlagError) {
     if path.utf8.count <= Self.pathBytesMax { return }
 
