@@ -46,6 +46,11 @@ enum Remedy {
       "Split the transaction, or raise --max-txn-ops on all members."
     ),
 
+    (
+      "cannot connect to 127.0.0.1:2379: connection refused",
+      "A member with the Kubernetes API listens on a socket by default. Use sudo for the package's"
+        + " service, or give --endpoints unix://DATA-DIR/etcd.sock."
+    ),
     ("etcdserver: no leader", checkMembers),
     ("etcdserver: request timed out", checkMembers),
     ("etcdserver: unhealthy cluster", checkMembers),

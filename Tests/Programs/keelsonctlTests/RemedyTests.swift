@@ -13,6 +13,7 @@ struct RemedyTests {
     arguments: [
       ("unknown flag: --prun", "kube apply", "Did you mean --prune?"),
       ("cannot read a/ca.crt: No such file or directory", "pki client ann", "Give --dir"),
+      ("cannot connect to 127.0.0.1:2379: connection refused", "get a", "etcd.sock"),
       ("unknown flag: --target", "backup list", "Did you mean --backup-target?"),
       ("unknown flag: --nosuch", "put a b", "Hint: 'keelsonctl put --help' lists the flags."),
       ("get command needs one argument as key", "get", "'keelsonctl get --help'"),
