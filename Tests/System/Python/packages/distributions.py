@@ -129,6 +129,10 @@ class Upgrade(Case):
         self.assertIn(advice, str(refusal.exception))
         self.assertEqual(self.pid(), before)
 
+    def connect_client(self):
+        self.root.bash("systemd-run --unit=client bash -c 'exec 3<> /dev/tcp/127.0.0.1/2379 && touch /run/connected && sleep 600'")
+        until("the client", lambda: self.root.bash("ls /run/connected"))
+
     def test_unchanged_installation_and_back(self):
         self.start()
         self.install(PACKAGE)
@@ -148,11 +152,16 @@ class Upgrade(Case):
         self.root.bash("systemctl disable keelson-backup.timer")
         self.check_serves(self.previous)
 
-        self.root.bash("systemd-run --unit=client bash -c 'exec 3<> /dev/tcp/127.0.0.1/2379 && touch /run/connected && sleep 600'")
-        until("the client", lambda: self.root.bash("ls /run/connected"))
+        self.connect_client()
         self.check_refused("clients are connected to the etcd API at http://127.0.0.1:2379")
         self.root.bash("systemctl stop client && dpkg --configure keelson")
         self.check_serves(PACKAGE)
+
+    def test_client_of_the_default_port_keeps_the_old_member(self):
+        self.settings.write_text("KEELSON_LISTEN_KUBE_URLS=https://127.0.0.1:6443\n")
+        self.start()
+        self.connect_client()
+        self.check_refused("clients are connected to the etcd API at http://localhost:2379")
 
     def test_edited_settings(self):
         edited = self.settings.read_text() + "KEELSON_QUOTA_BACKEND_BYTES=1000000000\n"
