@@ -75,6 +75,11 @@ struct ChartValuesTests {
     (#"{"backup": {"existingClaim": "a"}}"#, "backup.existingClaim needs backup.target=file"),
     (#"{"backup": {"target": "s3://a/b"}}"#, "backup.target needs backup.keySecret"),
     (#"{"extraEnv": [{"name": "KEELSON_BACKUP_KEY"}]}"#, "KEELSON_BACKUP_KEY, which belongs to no"),
+    (#"{"extraArgs": ["--backup-dir=/a"]}"#, "backup.target replaces it"),
+    (
+      #"{"extraEnv": [{"name": "KEELSON_BACKUP_DIR", "value": "/a"}]}"#, "backup.target replaces it"
+    ),
+    (#"{"extraArgs": ["--listen-client-http-urls=http://[::]:1"]}"#, "use https there"),
     (#"{"tls": {"generate": false}}"#, "the etcd port asks for no certificate"),
     (
       #"{"tls": {"enabled": true, "serverSecretName": "a", "clientCertAuth": false}}"#,

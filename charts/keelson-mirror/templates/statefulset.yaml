@@ -80,6 +80,15 @@ spec:
             {{- else }}
             {{- fail "backup.keySecret is required, or the target's readers get all Secrets. To accept that, set backup.allowUnencrypted=true" }}
             {{- end }}
+            {{- $variables := .Files.Lines "files/variables.txt" }}
+            {{- range $name := list "ENDPOINTS" "CACERT" "CERT" "KEY" "USER" }}
+            {{- $variables = append $variables (print "KEELSON_SOURCE_" $name) }}
+            {{- end }}
+            {{- range .Values.extraEnv }}
+            {{- if and (hasPrefix "KEELSON_" .name) (not (has .name $variables)) }}
+            {{- fail (printf "extraEnv has %s, which belongs to no flag, so the mirror would not start; see docs/reference/flags.md" .name) }}
+            {{- end }}
+            {{- end }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}

@@ -78,6 +78,9 @@
 {{- end -}}
 
 {{- define "keelson.validateBackup" -}}
+{{- if include "keelson.extraSetting" (list . "backup-dir") -}}
+{{- fail "--backup-dir was removed, and backup.target replaces it. Remove it from extraArgs or extraEnv. The snapshot files that you have still restore" -}}
+{{- end -}}
 {{- with .Values.backup -}}
 {{- if .enabled -}}
 {{- fail "backup.enabled was removed, and backup.target replaces it. Set backup.enabled=false, and for a volume claim backup.target=file:///backups with backup.existingClaim and backup.keySecret. The snapshot files that you have still restore" -}}

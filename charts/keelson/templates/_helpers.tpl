@@ -104,6 +104,21 @@ spec:
   ports:
 {{- end -}}
 
+{{/* The value that extraArgs or extraEnv gives a flag, if any. The arguments are the context and the flag's name. */}}
+{{- define "keelson.extraSetting" -}}
+{{- $values := (first .).Values -}}
+{{- $flag := last . -}}
+{{- $suffix := $flag | upper | replace "-" "_" -}}
+{{- $found := "" -}}
+{{- range $values.extraEnv -}}
+{{- if has .name (list (print "KEELSON_" $suffix) (print "ETCD_" $suffix)) }}{{ $found = .value | default "" }}{{ end -}}
+{{- end -}}
+{{- range $values.extraArgs -}}
+{{- if hasPrefix (printf "--%s=" $flag) . }}{{ $found = trimPrefix (printf "--%s=" $flag) . }}{{ end -}}
+{{- end -}}
+{{- $found -}}
+{{- end -}}
+
 {{/* Rejects invalid combinations of values, with clearer messages than the schema can give. */}}
 {{- define "keelson.validate" -}}
 {{- include "keelson.validateCluster" . -}}

@@ -83,6 +83,9 @@
 {{- if not (and .Values.tls.enabled .Values.tls.clientCertAuth) -}}
 {{- fail (printf "the etcd port asks for no certificate, so every pod could read all Secrets: see \"Closing open ports\" in the chart's README. %s" $keep) -}}
 {{- end -}}
+{{- if contains "http://" (include "keelson.extraSetting" (list . "listen-client-http-urls")) -}}
+{{- fail (printf "the port of --listen-client-http-urls asks for no certificate, so its clients could read all Secrets: use https there. %s" $keep) -}}
+{{- end -}}
 {{- if and (eq (include "keelson.peersOpen" .) "true") (or (not .Values.peer.tls.enabled) .Values.peer.tls.auto) -}}
 {{- fail (printf "the peer port asks for no certificate, so every pod could read all Secrets: see \"Closing open ports\" in the chart's README. %s" $keep) -}}
 {{- end -}}

@@ -46,8 +46,10 @@ class MirrorChart(Case):
         for cause, flags in {
             "backup.target is required": [], "one of: k3s, kubeadm, rke2": [TARGET, "--set=distribution=talos"],
             "keysecret": [TARGET, "--set=backup.keysecret=key"],
+            "KEELSON_LOG_LEVL, which belongs to no flag": [TARGET, "--set=extraEnv[0].name=KEELSON_LOG_LEVL"],
         }.items():
             self.assertIn(cause, run(*TEMPLATE, *flags).stderr)
+        render("--set=extraEnv[0].name=KEELSON_LOG_LEVEL,extraEnv[1].name=KEELSON_SOURCE_USER")
 
 
 if __name__ == "__main__":
