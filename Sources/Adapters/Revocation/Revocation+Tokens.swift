@@ -107,7 +107,7 @@ extension Revocation {
 
       let cause: ByteString = origin.isWrittenByUser ? "has written" : "may have made"
       remaining.append(
-        "the Secret \(token.namespace)/\(token.name), which \(name) \(cause), holds a token of \(token.account). Delete it"
+        "the Secret \(token.namespace)/\(token.name), which \(name) \(cause), holds a token of \(token.account). Delete it, and run the command again"
       )
     }
     return remaining

@@ -37,7 +37,13 @@ package struct TokenMakers: Hashable, Sendable {
     if sender.node != nil, requester.name == sender.name { return }
 
     cutoffs = credential?.makers.cutoffs ?? [:]
-    for name in [sender.name, requester.name] {
+    var names = [sender.name, requester.name]
+    // Whoever could create tokens in its namespace may hold a token that names no maker. A pod's
+    // is left out, because operators hand out tokens that must outlive an administrator.
+    if let credential, credential.makers.isEmpty, credential.pod == nil {
+      names += ["", credential.namespace].map(StoredRevocations.name(ofAccountsIn:))
+    }
+    for name in names {
       cutoffs[name] = min(cutoffs[name] ?? .max, revocations.minNotBefore(of: name) ?? 0)
     }
     guard cutoffs.count <= Self.countMax else {

@@ -91,6 +91,20 @@ struct TokenMakersTests {
     #expect(isValid(new))
   }
 
+  @Test(
+    "a token that was requested with one without makers ends with that one's entry",
+    arguments: [("shop", false), ("", false), ("bank", true)] as [(ByteString, Bool)])
+  mutating func descendant(namespace: ByteString, survives: Bool) throws {
+    let (old, ofPod) = (try token(by: nil), try token(by: nil, pod: "operator"))
+    let child = try token(by: old.requester, with: old)
+    let grandchild = try token(of: "other", by: child.requester, with: child)
+    let ofOperator = try token(by: ofPod.requester, with: ofPod)
+    _ = revocations.revoke(StoredRevocations.name(ofAccountsIn: namespace), at: 2_000)
+    #expect(isValid(child) == survives)
+    #expect(isValid(grandchild) == survives)
+    #expect(isValid(ofOperator))
+  }
+
   @Test("merged revocations keep the later cutoff of each user")
   mutating func merging() {
     var other = StoredRevocations()
