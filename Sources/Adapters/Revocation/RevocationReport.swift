@@ -12,6 +12,10 @@ package struct RevocationReport: Sendable {
   package var remaining: [ByteString] = []
   /// The members that have not confirmed the revocation.
   package var unconfirmed: [ByteString] = []
+  /// Whether a token file, an issuer or a webhook signs users in, which no revocation ends.
+  package var acceptsUserTokens = false
+  /// Whether the etcd API has a user of that name, whose password stays.
+  package var isEtcdUser = false
 
   init(revision: Revision) { self.revision = revision }
 
@@ -21,10 +25,13 @@ package struct RevocationReport: Sendable {
     namespaces = value.list("namespaces").compactMap(\.string)
     remaining = value.list("remaining").compactMap(\.string)
     unconfirmed = value.list("unconfirmed").compactMap(\.string)
+    acceptsUserTokens = value["acceptsUserTokens"] == true
+    isEtcdUser = value["isEtcdUser"] == true
   }
 
   package var value: Value {
     .object([
+      "acceptsUserTokens": .bool(acceptsUserTokens), "isEtcdUser": .bool(isEtcdUser),
       "namespaces": .array(namespaces.map(Value.string)),
       "remaining": .array(remaining.map(Value.string)),
       "revision": .integer(revision.rawValue), "unconfirmed": .array(unconfirmed.map(Value.string)),

@@ -43,6 +43,8 @@ public struct AuthenticationOptions: Sendable {
     tokens = others
   }
 
+  var acceptsUserTokens: Bool { !tokens.isEmpty || !openID.isEmpty || tokenWebhook != nil }
+
   /// Replaces the administrator's token in all copies of this value. The old token stops working.
   /// - Parameter notBefore: the time of the revocation that created the token, or zero. A later revocation ends it.
   public func replaceAdministratorToken(_ token: ByteString, notBefore: Int64 = 0) {

@@ -60,6 +60,9 @@ package final class RequestAuthenticator: Sendable {
 
   package var tokenUses: TokenUseRecorder { accounts.uses }
 
+  /// Whether a token file, an issuer or a webhook signs users in.
+  package var acceptsUserTokens: Bool { configuration.acceptsUserTokens }
+
   package var authorizesAnonymous: Bool { configuration.anonymous == .authorized }
 
   // MARK: Requests

@@ -22,7 +22,8 @@ struct KubeRevoke: AsyncParsableCommand {
 
       A service account token ends if the user has requested it, also through other tokens. \
       Tokens of kube-apiserver and of releases before 0.5 name no maker, so they end in all \
-      namespaces in which the user could create tokens. Those of pods stay.
+      namespaces in which the user could create tokens. So do tokens that were requested with \
+      one of those, or with the token of a Secret. Those of pods stay.
 
       The exit code is 1 if something remains, such as a token in a Secret that the user has \
       made, or a member that does not confirm the revocation. The command lists what remains.
@@ -51,7 +52,7 @@ struct KubeRevoke: AsyncParsableCommand {
       if report.tokenRevision != nil {
         Output.write("Each member that serves the API writes a new admin.kubeconfig.\n")
       }
-      return
+      return Self.warnOfOtherLogins(report, of: name)
     }
 
     let session = try await Session.ofObjects(global)
@@ -67,11 +68,10 @@ struct KubeRevoke: AsyncParsableCommand {
 
     try Self.print(report, of: name)
     if let revision = report.tokenRevision { await Self.confirmFiles(of: revision, in: session) }
-    if ByteString(name) == StoredCA.administrator { return }
-    await Self.warnOfOtherLogins(in: session)
-    if isEtcdUser {
-      Self.warn(of: "those of the etcd user, and its password, until you change that")
-    }
+    let credentials = (try? await session.credentials { _ in true }) ?? []
+    report.acceptsUserTokens = credentials.contains { $0.credentials?.acceptsUserTokens == true }
+    report.isEtcdUser = isEtcdUser
+    Self.warnOfOtherLogins(report, of: name)
   }
 
   /// Says what has ended.
@@ -109,10 +109,14 @@ struct KubeRevoke: AsyncParsableCommand {
     return Failure(.error, lines.map { TerminalText.printable($0) }.joined(separator: "\n"))
   }
 
-  private static func warnOfOtherLogins(in session: Session) async {
-    let members = (try? await session.credentials { _ in true }) ?? []
-    guard members.contains(where: { $0.credentials?.acceptsUserTokens == true }) else { return }
-    warn(of: "any from the members' token file, issuers or token webhook")
+  private static func warnOfOtherLogins(_ report: RevocationReport, of name: String) {
+    if ByteString(name) == StoredCA.administrator { return }
+    if report.acceptsUserTokens {
+      warn(of: "any from the members' token file, issuers or token webhook")
+    }
+    if report.isEtcdUser {
+      warn(of: "those of the etcd user, and its password, until you change that")
+    }
   }
 
   private static func warn(of tokens: String) {

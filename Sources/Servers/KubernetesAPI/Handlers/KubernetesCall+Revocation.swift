@@ -4,6 +4,7 @@ internal import KeelsonDocuments
 internal import KeelsonEncryption
 internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesAuthentication
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMember
 internal import KeelsonPrimitives
@@ -26,9 +27,8 @@ extension KubernetesCall {
     guard let name = query["user"], !name.isEmpty else { throw .badRequest("user is required") }
     guard query["dryRun"] == nil else { throw .badRequest("a revocation has no dry run") }
 
-    let isKnown =
-      query.flag("allowUnknown") == true
-      || context.member.access.user(AccessName(Bytes(name.utf8))) != nil
+    let isEtcdUser = context.member.access.user(AccessName(Bytes(name.utf8))) != nil
+    let isKnown = query.flag("allowUnknown") == true || isEtcdUser
     let store = MemberObjectStore(context)
     try enqueue(on: store) { () async throws(APIError) in
       try await store.catchUp()
@@ -42,6 +42,8 @@ extension KubernetesCall {
       } catch {
         throw store.failure ?? APIError(422, "Invalid", "\(error)")
       }
+      report.isEtcdUser = isEtcdUser
+      report.acceptsUserTokens = self.context.access.authenticator.acceptsUserTokens
       report.unconfirmed = await self.members(notReaching: report.revision)
       self.respond(200, report.value.json)
     }

@@ -54,6 +54,7 @@ class Revoking(Shop):
             result = revoke("ann")
             self.assertEqual(result.returncode, 0, result.stderr)
             self.assertEqual(self.statuses(own, second, other), [401, 401, 200])
+            self.assertIn("tokens stay valid: any from the members' token file", result.stderr)
             until(lambda watch=watch: watch.child.poll() is not None, "the end of the watch")
 
     def test_tokens_that_name_no_maker(self):
@@ -93,8 +94,12 @@ class Revoking(Shop):
             self.assertEqual(result.returncode, 1 if names else 0, result.stderr)
             return names
 
+        stored = until(lambda: self.cluster.get(f"{SECRETS}/hers").get("data", {}).get("token"), "the token")
         for revoke in self.revoke, self.plugin:
+            requested = self.cluster.client(base64.b64decode(stored).decode()).token_of("deploy")
+            self.assertEqual(self.statuses(requested), [200])
             self.assertEqual(listed(revoke), ["borrowed", "hers"])
+            self.assertEqual(self.statuses(requested), [401])
         for name in ("borrowed", "hers"):
             self.cluster.must("DELETE", f"{SECRETS}/{name}")
         self.assertEqual(listed(self.revoke), [])
