@@ -1,5 +1,6 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAccessReview
+internal import KeelsonAuthentication
 internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonObjectSources
@@ -35,6 +36,12 @@ extension ReviewTarget {
       return ReviewedUser(info: subject.user(), doubt: Self.doubt(about: subject.name, likely))
     }
     let recorded = recordedGroups(ofStatus: "valid")
+    if recorded.isEmpty, subject.name == StoredCA.administrator {
+      let doubt: String =
+        "cannot tell which groups \(subject.name) is in, because admin.kubeconfig is not recorded\n"
+        + "For the one that a member writes, add --group system:masters"
+      return ReviewedUser(info: subject.user(), doubt: doubt)
+    }
     if recorded.isEmpty { return ReviewedUser(info: subject.user()) }
 
     let note: ByteString =
