@@ -8,23 +8,43 @@ extension ClusterAccess {
   package struct Escalation {
     /// What the user does, in order.
     package let steps: [ByteString]
-    /// Whether it takes over a node with a privileged pod.
-    package let escapesToNode: Bool
+    /// The namespace of the privileged pod with which it takes over a node, if it does.
+    package let podNamespace: ByteString?
   }
 
-  /// Returns the way to cluster-admin that a new RoleBinding would open for its one user: by itself,
-  /// or together with the user's other bindings.
-  package func escalation(openedBy binding: Value) async throws -> Escalation? {
-    guard let subject = binding.list("subjects").first else { return nil }
-    let name = subject.string("name")
-    // It shows what the binding gives by itself, because the user may have another way already.
+  /// Returns the way to cluster-admin that a new RoleBinding and new groups would open for a user:
+  /// by themselves, or together with the user's other bindings.
+  ///
+  /// A group that is bound to cluster-admin itself is no such way, because it hides nothing.
+  package func escalation(of name: ByteString, with binding: Value?, joining groups: [ByteString])
+    async throws -> Escalation?
+  {
+    // It shows what is given by itself, because the user may have another way already.
     let newcomer: ByteString = "\(name) (new)"
-    let subjects = Value.array([subject, subject.with("name", .string(newcomer))])
+    let subjects = Value.array(
+      [name, newcomer].map { Value.object(["kind": "User", "name": .string($0)]) })
+
+    // The review knows no members of groups, so the user gets a copy of each of their bindings.
+    let grants = index.allGrants
+    var roles: [(namespace: ByteString, reference: Value)] = []
+    for grant in grants where grant.subject.isGroup && groups.contains(grant.subject.name) {
+      let kind: ByteString = grant.isClusterRole ? "ClusterRole" : "Role"
+      roles.append(
+        (grant.namespace, .object(["kind": .string(kind), "name": .string(grant.role)])))
+    }
+    let namespace = binding?.string("metadata", "namespace")
+    if let namespace, let reference = binding?["roleRef"] { roles.append((namespace, reference)) }
+    if roles.isEmpty { return nil }
 
     var after = self
-    let key = ResourceType.roleBindings.key(
-      namespace: binding.string("metadata", "namespace"), name: binding.string("metadata", "name"))
-    after.set(key, binding.with("subjects", subjects))
+    for (number, role) in roles.enumerated() {
+      let copy: ByteString = "\(number) (new)"
+      let key =
+        role.namespace.isEmpty
+        ? ResourceType.clusterRoleBindings.key(namespace: nil, name: copy)
+        : ResourceType.roleBindings.key(namespace: role.namespace, name: copy)
+      after.set(key, .object(["roleRef": role.reference, "subjects": subjects]))
+    }
     let findings = try await after.findings()
 
     var found = findings.escalation(of: newcomer)
@@ -33,13 +53,18 @@ extension ClusterAccess {
     {
       found = combined
     }
-    return found.map { finding in
-      Escalation(
-        steps: finding.chain.map {
-          ByteString(String($0.text).replacing(String(newcomer), with: String(name)))
-        },
-        escapesToNode: finding.chain.contains { $0.technique == "escape" })
+    guard let found else { return nil }
+
+    let steps = found.chain.map {
+      ByteString(String($0.text).replacing(String(newcomer), with: String(name)))
     }
+    guard let escape = found.chain.first(where: { $0.technique == "escape" }) else {
+      return Escalation(steps: steps, podNamespace: nil)
+    }
+    let named = (roles.map(\.namespace) + grants.map(\.namespace)).first {
+      escape.text.hasSuffix(StepTable.podEscape(in: $0))
+    }
+    return Escalation(steps: steps, podNamespace: named ?? namespace)
   }
 }
 

@@ -9,7 +9,7 @@ extension StepTable {
     for namespace in namespaces {
       scope = namespace
       let pods = Capability.pods(in: scope)
-      let text = "starts a pod in \(scope) that takes over its node"
+      let text = Self.podEscape(in: scope)
       var ways = [(text: text, need: pods)]
       for (pod, need) in ephemeralContainerTargets {
         ways.append(("adds a privileged container to \(pod.title) that takes over its node", need))
@@ -44,6 +44,10 @@ extension StepTable {
     for type in [.pods] + ClusterInventory.workloads {
       add("escape", text, mayCreateNew(type), may(["create"], .namespaces, named: free))
     }
+  }
+
+  static func podEscape(in namespace: ByteString) -> ByteString {
+    "starts a pod in \(namespace) that takes over its node"
   }
 
   mutating func startPods(in namespace: ByteString) {

@@ -13,6 +13,16 @@ struct UserCommandTests {
       ["AtMember.test_guide", "AtMember.test_both_apis", "AtMember.test_recorded_groups"])
   }
 
+  @Test("with nodes, a role or a group that leads to cluster-admin is refused")
+  func escalation() async throws {
+    try await runPythonTests(
+      "commands/users",
+      [
+        "AtMember.test_roles_that_lead_to_cluster_admin",
+        "AtMember.test_groups_that_lead_to_cluster_admin",
+      ])
+  }
+
   @Test("a slip changes nothing, and a kubeconfig that does not work is reported", .release)
   func slips() async throws {
     try await runPythonTests(

@@ -18,8 +18,8 @@ struct KubeUser: AsyncParsableCommand {
       The kubeconfig has a new certificate with the user's name and groups. The command tests it. \
       To add a role later, run it again: it keeps the user's kubeconfig.
 
-      While the cluster has nodes, it refuses a role that lets the user become cluster-admin, as \
-      edit does in a namespace whose Pod Security level allows privileged pods.
+      While the cluster has nodes, it refuses a role or a group that lets the user become \
+      cluster-admin, as edit does in a namespace whose Pod Security level allows privileged pods.
 
       Through the Kubernetes API, it creates and approves a CertificateSigningRequest.
 
@@ -44,7 +44,7 @@ struct KubeUser: AsyncParsableCommand {
   @Option(valueName: "name", help: "Bind this Role of the namespace.")
   var role: String?
 
-  @Flag(help: "Bind the role even if it lets the user become cluster-admin.")
+  @Flag(help: "Give the role and the groups even if they lead to cluster-admin.")
   var allowEscalation = false
 
   @Option(valueName: "name", help: "A group that the user is in; may be repeated.")
@@ -85,7 +85,9 @@ struct KubeUser: AsyncParsableCommand {
     try await checkNamespace(in: enrollment)
     let plan = try await binding?.plan(in: enrollment)
     var session = keepsFile ? try await file.existingSession(of: request, in: enrollment) : nil
-    if !allowEscalation { try await plan?.checkEscalation(in: enrollment) }
+    let check = EscalationCheck(
+      user: name, binding: plan?.newBinding, groups: keepsFile ? [] : group)
+    if !allowEscalation { try await check.run(in: enrollment) }
 
     if keepsFile {
       Self.say("Kept \(file.path), which already works for \(name)")

@@ -84,6 +84,22 @@ class AtMember(Users):
         self.assertIn("No Pod Security level", self.plugin("user carol -n ann --clusterrole edit", code=1).stderr)
         self.plugin("user carol -n ann --clusterrole view")
 
+    def test_groups_that_lead_to_cluster_admin(self):
+        self.command("kubectl create clusterrolebinding admins --clusterrole cluster-admin --group admins")
+        for name, run in ("ann", self.plugin), ("bob", self.ctl):
+            self.command(f"kubectl create namespace {name}")
+            self.command(f"kubectl create rolebinding team -n {name} --clusterrole edit --group {name}-team")
+            before, line = self.state(), f"user {name} --group {name}-team"
+            for role in "", " -n shop --clusterrole view":
+                refusal = run(line + role, code=1).stderr
+                self.assertIn(f"the group {name}-team, {name} can become cluster-admin", refusal)
+            self.assertEqual(self.state(), before)
+
+            run(f"{line} --allow-escalation --out -")
+            self.command(re.findall("kubectl label .*", refusal)[0])
+            run(line)
+            run(f"user {name}-admin --group admins")
+
     def test_slips(self):
         self.plugin("user ann")
         self.write("notes.kubeconfig", "notes")
@@ -145,6 +161,9 @@ class AtMember(Users):
         self.assertIn("secrets", self.ctl("rights ann").stdout)
         self.ctl(f"{question} --group staff", code=1)
         self.assertIn("--group", self.plugin(question, code=1).stderr)
+
+        for run in self.plugin, self.ctl:
+            self.assertEqual(run("can kubernetes-admin get pods", code=1).stdout.split()[0], "unknown")
 
         self.ctl("revoke ann")
         self.assertIn("--group", self.ctl(question, code=1).stderr)

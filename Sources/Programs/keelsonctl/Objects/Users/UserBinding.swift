@@ -23,7 +23,7 @@ struct UserBinding {
 
   fileprivate var title: String { "RoleBinding \(namespace)/\(name)" }
 
-  fileprivate var roleTitle: String { "\(roleType.kind) \(role)" }
+  var roleTitle: String { "\(roleType.kind) \(role)" }
 
   private func reference(_ kind: ByteString, _ name: String) -> Value {
     .object([
@@ -31,7 +31,7 @@ struct UserBinding {
     ])
   }
 
-  fileprivate var object: Value {
+  var object: Value {
     .object([
       "apiVersion": .string(Self.group + "/v1"), "kind": "RoleBinding",
       "metadata": .object([
@@ -97,7 +97,8 @@ extension UserBinding {
 
     /// An authorizer may learn of a binding only through a watch.
     private static let propagationSeconds = 10
-    private static let levelLabel: ByteString = "pod-security.kubernetes.io/enforce"
+
+    var newBinding: UserBinding? { isNew ? binding : nil }
 
     func execute(in enrollment: any UserEnrollment) async throws {
       if isNew { try await enrollment.create(binding: binding.object, isDryRun: false) }
@@ -123,58 +124,6 @@ extension UserBinding {
       }
     }
 
-    /// Throws if the cluster has nodes, and the binding would let the user become cluster-admin.
-    func checkEscalation(in enrollment: any UserEnrollment) async throws {
-      guard isNew else { return }
-      let source = try await enrollment.source()
-      var hasNodes = false
-      let denial = try await source.readAvailable(.nodes, in: nil) { _ in hasNodes = true }
-      guard hasNodes || denial != nil else { return }
-
-      let access: ClusterAccess
-      do {
-        access = try await ReviewTarget(source).access(withEtcd: true)
-      } catch let denied as ReviewTarget.Denied {
-        throw unchecked(because: denied.description)
-      }
-      if let escalation = try await access.escalation(openedBy: binding.object) {
-        throw await refusal(of: escalation, in: source)
-      }
-      if access.isIncomplete { throw unchecked(because: "some roles or bindings cannot be read") }
-    }
-
-    private func unchecked(because reason: String) -> Failure {
-      let message: String =
-        "nothing was written, because \(binding.roleTitle) may lead to cluster-admin: \(reason)."
-        + " --allow-escalation grants it without this check"
-      return Failure(.error, TerminalText.printable(message))
-    }
-
-    private func refusal(of escalation: ClusterAccess.Escalation, in source: any ObjectSource) async
-      -> Failure
-    {
-      var lines: [String] = [
-        "nothing was written, because with \(binding.roleTitle), \(binding.user) can become cluster-admin:"
-      ]
-      lines += escalation.steps.enumerated().map { "  \($0 + 1). \($1)" }
-
-      let namespace = try? await binding.read(.namespaces, binding.namespace, in: source)
-      let level = namespace?.string("metadata", "labels", Self.levelLabel) ?? ""
-      if escalation.escapesToNode, level.isEmpty || level == "privileged" {
-        lines.append(
-          "To close this path, let Pod Security forbid privileged pods, and run the command again:")
-        lines.append(labelCommand + (level.isEmpty ? "" : " --overwrite"))
-      } else {
-        lines.append("No Pod Security level closes this path: choose another role or namespace.")
-      }
-      lines.append("--allow-escalation grants the role nevertheless.")
-      return Failure(.error, lines.map { TerminalText.printable($0) }.joined(separator: "\n"))
-    }
-
-    private var labelCommand: String {
-      "  kubectl label namespace \(binding.namespace) \(Self.levelLabel)=baseline"
-    }
-
     /// Warns of the path to cluster-admin that `check-access` reports for the user or a group.
     func warnOfEscalation(as groups: [String], in enrollment: any UserEnrollment) async {
       do {
@@ -198,12 +147,12 @@ extension UserBinding {
       KubeUser.say("Warning: \(binding.user) can become cluster-admin: \(step.string("text"))")
 
       let namespace = try await binding.read(.namespaces, binding.namespace, in: source)
-      let hasLevel = namespace?[path: "metadata", "labels", Self.levelLabel] != nil
+      let hasLevel = namespace?[path: "metadata", "labels", EscalationCheck.levelLabel] != nil
       guard step["technique"] == "escape", !hasLevel else {
         return Output.writeError(Plugin.worded("'keelsonctl kube check-access' shows all steps\n"))
       }
       KubeUser.say("To forbid privileged pods there, run:")
-      KubeUser.say(labelCommand)
+      KubeUser.say(EscalationCheck.labelCommand(for: binding.namespace))
     }
   }
 }
