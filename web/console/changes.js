@@ -37,15 +37,13 @@ async function timeline(filter) {
   const [empty, end] = [state("No changes", !filter.until && "New ones appear here as they happen."), element("div")];
   const [omissions, offer] = [element("div"), element("div")];
   const tally = controllerTally(filter);
-  // Times are shown in whole seconds, and the period includes its last.
-  const until = filter.until?.replace(/(:\d\d)Z$/, "$1.999999999Z");
-  const request = { ...filter, until, controllers: filter.controllers || filter.all ? "mark" : "count" };
+  const request = { ...filter, controllers: filter.controllers || filter.all ? "mark" : "count" };
   const entries = (items, backups) => items.map((item) => entry({ ...item, backups }, tally.isKnown && filter));
 
   async function read(position) {
     const page = await get("history", { ...request, ...position });
     tally.add(page, position);
-    if (until && !tally.isKnown) throw new Error("The member is an earlier release, which cannot end the period.");
+    if (filter.until && !tally.isKnown) throw new Error("The member is an earlier release, which cannot end the period.");
     const notice = omission(page);
     if (notice && !omissions.textContent.includes(notice.textContent)) omissions.append(notice);
     return page;

@@ -279,7 +279,7 @@ class Console(BrowserCase):
         first, last = (write(name, **{"Impersonate-User": MARKUP}) for name in ["first", "last"])
         for number in range(3):
             write(f"derived-{number}", **{"User-Agent": "kube-controller-manager/v1"})
-        end = next_second() - 1
+        end = next_second()
         write("later")
 
         page.open(start_console(self, cluster.kubeconfig)[1])
