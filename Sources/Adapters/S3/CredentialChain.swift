@@ -55,10 +55,15 @@ final class CredentialChain: Sendable {
     }
   }
 
-  private func find(region: String) throws -> Credentials {
+  /// Throws if the variables and the shared files show that `credentials` will fail. It sends no request.
+  func checkSettings() throws {
     let profile = try SharedProfile(environment)
-    if let found = try fromVariables() { return found }
+    if try fromVariables() != nil { return }
+    try Self.checkIsSupported(profile)
+    if try webIdentity() == nil { _ = try from(profile) }
+  }
 
+  private static func checkIsSupported(_ profile: SharedProfile) throws {
     // Some SDKs prefer such a profile to a web identity, and all of them to the machine's role.
     if let setting = profile.unsupportedSetting {
       throw BackupFailure(
@@ -67,6 +72,13 @@ final class CredentialChain: Sendable {
           + " Give its credentials in variables, as 'aws configure export-credentials --format env'"
           + " prints them, or name another profile in AWS_PROFILE")
     }
+  }
+
+  private func find(region: String) throws -> Credentials {
+    let profile = try SharedProfile(environment)
+    if let found = try fromVariables() { return found }
+
+    try Self.checkIsSupported(profile)
     if let found = try fromWebIdentity(region: region) ?? from(profile) ?? fromContainer()
       ?? fromInstance()
     {
@@ -124,7 +136,7 @@ final class CredentialChain: Sendable {
     return response.body
   }
 
-  private func fromWebIdentity(region: String) throws -> Credentials? {
+  private func webIdentity() throws -> (role: String, file: String)? {
     guard let file = environment["AWS_WEB_IDENTITY_TOKEN_FILE"] else {
       if environment["AWS_ROLE_ARN"] == nil { return nil }
       throw BackupFailure(description: "AWS_ROLE_ARN needs AWS_WEB_IDENTITY_TOKEN_FILE")
@@ -132,6 +144,11 @@ final class CredentialChain: Sendable {
     guard let role = environment["AWS_ROLE_ARN"] else {
       throw BackupFailure(description: "AWS_WEB_IDENTITY_TOKEN_FILE needs AWS_ROLE_ARN")
     }
+    return (role, file)
+  }
+
+  private func fromWebIdentity(region: String) throws -> Credentials? {
+    guard let (role, file) = try webIdentity() else { return nil }
     let url =
       environment["AWS_ENDPOINT_URL_STS"] ?? environment["AWS_ENDPOINT_URL"]
       ?? S3Client.awsURL("sts", region)

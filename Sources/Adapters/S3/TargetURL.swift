@@ -89,6 +89,14 @@ public struct TargetURL: Hashable, Sendable {
     return (target, percentDecoded(path[slash...].dropFirst()))
   }
 
+  /// Throws if the settings name credentials that are incomplete or not supported. It sends no request.
+  package func checkCredentials(environment: [String: String]) throws {
+    guard case .bucket = place else { return }
+    let variables = environment.filter { !$0.value.isEmpty }
+    let http = BlockingHTTPClient(environment: variables, caFile: nil) { false }
+    try CredentialChain(http).checkSettings()
+  }
+
   /// Returns the target. It sends no request yet.
   /// - Parameter environment: the variables for credentials, proxies and defaults.
   /// - Parameter isCancelled: polled while a request waits.

@@ -1,7 +1,9 @@
 internal import KeelsonClient
 internal import KeelsonCommandRuntime
+internal import KeelsonLinuxEnvironment
 internal import KeelsonMember
 internal import KeelsonReplicaCore
+internal import KeelsonS3
 internal import Logging
 
 /// `--check-settings`: tells whether a member would start with these settings, and changes nothing.
@@ -25,6 +27,10 @@ struct SettingsCheck {
 
   private func check() async throws {
     if settings.usesDefaultSocket { try settings.defaultSocket.checkPath() }
+    // A member with data would start, but without the backups that the running one may take.
+    if settings.backups.archive != nil {
+      try TargetURL(settings.backups.target).checkCredentials(environment: Subprocess.environment)
+    }
 
     let ports = OpenPorts(settings)
     if !ports.needingLogin.isEmpty {
