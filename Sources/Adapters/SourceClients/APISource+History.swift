@@ -129,6 +129,7 @@ extension HistoryGaps {
       controllerChanges += Int(count)
     }
 
+    if page["isInterrupted"] == true { isInterrupted = true }
     let omission = page["omitted"]?.string.map { "the list lacks \($0)" as ByteString }
     for case let warning? in [page["gap"]?.string, omission] where !warnings.contains(warning) {
       warnings.append(warning)

@@ -74,6 +74,7 @@ extension StoreSource {
         var gaps = HistoryGaps(compacted: omissions.compacted)
         gaps.reportedReach = HistoryReach(oldest: omissions.compacted, cause: .backup)
         gaps.warnings = omissions.warnings.map { ByteString($0) }
+        gaps.isInterrupted = omissions.isInterrupted
         return gaps
       }
     }

@@ -20,6 +20,8 @@ package struct ArchiveHistory {
     /// The compacted revision of the oldest full backup, or zero if that backup was not read.
     package fileprivate(set) var compacted = Revision.zero
     package fileprivate(set) var warnings: [String] = []
+    /// Whether changes are missing after the oldest full backup.
+    package fileprivate(set) var isInterrupted = false
   }
 
   private let plan: RestorePlan
@@ -112,6 +114,7 @@ package struct ArchiveHistory {
       let start = max(last.main, Revision(1)).next
       let isInPeriod = since.map { base.time >= $0 } ?? (base != oldest)
       guard isInPeriod, start <= base.position.revision else { return }
+      if base != oldest, compacted >= start { omissions.isInterrupted = true }
       warn(
         "changes may be missing before \(base.time.text): the backups have no times for the"
           + " revisions \(start) to \(base.position.revision), and lack those that were compacted")

@@ -34,6 +34,8 @@ package struct HistoryGaps {
   /// Whether a backup target has older history, which was not read.
   package var hasBackups = false
   package var warnings: [ByteString] = []
+  /// Whether changes are missing within the history, and not only before its start. A warning names them.
+  package var isInterrupted = false
   /// What the source has reported about its oldest revision.
   package var reportedReach: HistoryReach?
 

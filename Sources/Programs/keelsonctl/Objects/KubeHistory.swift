@@ -134,6 +134,7 @@ struct KubeHistory: AsyncParsableCommand {
       Output.writeError("No changes match.\n")
     }
     gaps.report(of: isComplete ? nil : "versions")
+    try gaps.requireContinuous()
   }
 
   /// Through the etcd API, the command reads the member's backups itself.
@@ -238,6 +239,7 @@ struct KubeHistory: AsyncParsableCommand {
       throw Failure(
         .error, "only the newest \(rows.count) changes are shown; --until shows earlier ones")
     }
+    try gaps.requireContinuous()
   }
 
   /// Takes a service account also in the short form of the review's commands.
@@ -256,6 +258,15 @@ struct KubeHistory: AsyncParsableCommand {
 
 extension HistoryGaps {
   fileprivate var hint: String { hasBackups ? "; --from-backups reaches further" : "" }
+
+  /// A reader takes a list without a change for proof that there was none.
+  fileprivate func requireContinuous() throws(Failure) {
+    guard isInterrupted else { return }
+    throw Failure(
+      .error,
+      "the history is incomplete, because the backups have a gap. In a cluster without a backup"
+        + " target, another member's local archive may have those changes")
+  }
 
   /// - Parameter items: what the compaction has removed, if anything.
   fileprivate func report(of items: String?) {

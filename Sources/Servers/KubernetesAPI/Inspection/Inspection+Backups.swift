@@ -46,6 +46,8 @@ extension Inspection {
     /// The revision at which the next page starts, unless the history ends here.
     var next: Revision?
     var gap: Value?
+    /// True if the gap lies within the backups, and not before them.
+    var isInterrupted: Value?
   }
 
   private func timeline(in archive: Archive, _ catalog: TimelineCatalog) throws -> Value {
@@ -62,12 +64,12 @@ extension Inspection {
     for entry in found.entries {
       guard page.items.count < KubernetesLimits.timelineChanges else {
         return page.value.with("before", .integer(entry.revision.next.rawValue))
-          .with("gap", found.gap)
+          .with("gap", found.gap).with("isInterrupted", found.isInterrupted)
       }
       page.append(entry)
     }
     return page.value.with("before", found.next.map { .integer($0.next.rawValue) })
-      .with("gap", found.gap)
+      .with("gap", found.gap).with("isInterrupted", found.isInterrupted)
   }
 
   /// Reads segments from the newest to the oldest, and no full backup.
@@ -92,9 +94,13 @@ extension Inspection {
         let segment = earlier.last(where: { $0.end.revision >= end })
       else {
         result.gap = try gapAtStart(of: catalog, through: last)
+        if result.gap != nil, catalog.backups.first?.position.revision ?? last < last {
+          result.isInterrupted = true
+        }
         return result
       }
       result.gap = Self.gap(after: end, through: last)
+      if result.gap != nil { result.isInterrupted = true }
       if segment.time < since { return result }
 
       var found = Deque<TimelineEntry>()
@@ -200,6 +206,7 @@ extension Inspection {
       return Value.object(["items": .array(items)])
         .with("before", next.map { .integer($0.next.rawValue) })
         .with("gap", Self.gap(after: plan.end.revision, through: last))
+        .with("isInterrupted", plan.end.revision < last ? .some(true) : .none)
     }
     guard let version = found.popLast(), version.record.modRevision == wanted else {
       throw APIError(404, "NotFound", "the backups have no such version")
