@@ -12,6 +12,11 @@ internal import KeelsonReplicaCore
 struct BackupGuard: Sendable {
   let settings: ServerSettings
 
+  private enum Place: String {
+    case target = "its backup target"
+    case localArchive = "its local archive"
+  }
+
   /// How long a start waits for the listing of the target.
   private static let timeout = Duration.seconds(15)
 
@@ -21,60 +26,76 @@ struct BackupGuard: Sendable {
   func objectionToEmptyStore() async -> String? {
     // A mirror's copy gets its data from the source.
     guard settings.mirror == nil else { return flags.missingKey }
-    let objection: StartCheck.Objection? = await withCheckedContinuation { continuation in
+    let found: [(Place, StartCheck.Objection)] = await withCheckedContinuation { continuation in
       DispatchQueue.global().async {
-        continuation.resume(returning: check { $0.objectionToEmptyStore() })
+        // A local archive outlasts the change to a target that is still empty. Both are always
+        // checked, because the check also clears the mark of `--new-store`.
+        let objections = [Place.target, .localArchive].compactMap { place in
+          check(place) { $0.objectionToEmptyStore() }.map { (place, $0) }
+        }
+        continuation.resume(returning: objections)
       }
     }
-    guard let objection else { return flags.missingKey }
+    guard let (place, objection) = found.first else { return flags.missingKey }
 
-    let isAlone = settings.member.joinSettings.otherURLs.isEmpty
+    var restore = "If --data-dir is right and its volume is mounted, restore"
+    if !settings.member.joinSettings.otherURLs.isEmpty {
+      restore += " on all machines, unless a member with data can start"
+      if place == .localArchive {
+        restore +=
+          ". All need the same state, so copy the local archive with the highest revision to each"
+          + " machine, and give that copy as --backup-target in this command"
+      }
+    }
     return describe(
-      objection, situation: "this member has no data in \(settings.member.dataDirectory)",
-      restore: "If --data-dir is right and its volume is mounted, restore"
-        + (isAlone ? "" : " on all machines, unless a member with data can start"),
+      objection, in: place,
+      situation: "this member has no data in \(settings.member.dataDirectory)", restore: restore,
       alternative: "start an empty store")
   }
 
   /// Returns why `--force-new-cluster` must not act, or nil. It blocks.
   func objectionToForcing(_ survivor: Survivor, _ store: Store) -> String? {
     let branch = try? store.range(RangeOperation(KeyRange(ArchiveBranch.key))).records.first?.value
-    guard let objection = check({ $0.objection(toForcing: survivor, branch: branch) }) else {
-      return flags.missingKey
-    }
+    let place: Place = flags.archive == nil ? .localArchive : .target
+    guard let objection = check(place, { $0.objection(toForcing: survivor, branch: branch) })
+    else { return flags.missingKey }
     return describe(
-      objection, situation: "--force-new-cluster keeps only this member's writes",
+      objection, in: place, situation: "--force-new-cluster keeps only this member's writes",
       restore: "To keep them, remove that flag, move \(settings.member.dataDirectory)/member aside,"
         + " and restore",
       alternative: "continue with this member's data")
   }
 
-  private func check(_ body: (StartCheck) -> StartCheck.Objection?) -> StartCheck.Objection? {
+  private func check(_ place: Place, _ body: (StartCheck) -> StartCheck.Objection?) -> StartCheck
+    .Objection?
+  {
     let deadline = ContinuousClock.now + Self.timeout
     let target: any BackupTarget
-    if let archive = flags.archive {
+    switch place {
+    case .target:
+      guard let archive = flags.archive else { return nil }
       do { target = try archive.openTarget { ContinuousClock.now > deadline } } catch {
         return flags.startsNewStore ? nil : .unknown("\(error)")
       }
-    } else if flags.localSchedule != nil {
+    case .localArchive:
       target = FileTarget(path: flags.localPath, mustExist: false)
-    } else {
-      return nil
     }
     return body(StartCheck(target, hasNewStoreFlag: flags.startsNewStore))
   }
 
   private func describe(
-    _ objection: StartCheck.Objection, situation: String, restore: String, alternative: String
+    _ objection: StartCheck.Objection, in place: Place, situation: String, restore: String,
+    alternative: String
   ) -> String {
-    let place = flags.archive == nil ? "its local archive" : "its backup target"
     func found(_ backups: StartCheck.Backups) -> String {
       let end = backups.revision.map { ", up to revision \($0)" } ?? ""
       let time = backups.time.map { " of \($0.text)" } ?? ""
-      let others =
-        backups.hasOtherTimelines ? " 'keelsonctl backup list' shows the other timelines." : ""
-      return "\(situation), but \(place) has backups with newer writes\(end)\(time).\(others)"
-        + " \(restore): \(restoreCommand(backups))"
+      // The member is down, so the command cannot ask it for its target.
+      let list = "keelsonctl backup list --backup-target \(ShellWord.quoted(url(of: place)))"
+      let others = backups.hasOtherTimelines ? " To see the other timelines: \(list) ." : ""
+      return
+        "\(situation), but \(place.rawValue) has backups with newer writes\(end)\(time).\(others)"
+        + " \(restore): \(restoreCommand(backups, in: place))"
     }
 
     switch objection {
@@ -84,15 +105,17 @@ struct BackupGuard: Sendable {
       return found(backups) + " ; --new-store has no effect, because it was already set when"
         + " those backups were taken. To use it again, first try one start without it"
     case .unknown(let error):
-      return "\(situation), and cannot tell whether \(place) has newer ones: \(error)."
+      return "\(situation), and cannot tell whether \(place.rawValue) has newer ones: \(error)."
         + " Correct that; or, to \(alternative) in any case, add --new-store"
     }
   }
 
-  private func restoreCommand(_ backups: StartCheck.Backups) -> String {
+  private func url(of place: Place) -> String { place == .target ? flags.target : flags.localURL }
+
+  private func restoreCommand(_ backups: StartCheck.Backups, in place: Place) -> String {
     let options: [(String, String?)] = [
-      ("--backup-target", flags.archive == nil ? flags.localURL : flags.target),
-      ("--backup-key-file", flags.archive?.keyFile.map(absolutePath)),
+      ("--backup-target", url(of: place)),
+      ("--backup-key-file", place == .target ? flags.archive?.keyFile.map(absolutePath) : nil),
       ("--timeline", backups.hasOtherTimelines ? "\(backups.timeline)" : nil),
       ("--data-dir", absolutePath(settings.member.dataDirectory)),
       ("--wal-dir", settings.member.logDirectory.map(absolutePath)),

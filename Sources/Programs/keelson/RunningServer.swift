@@ -117,7 +117,8 @@ struct RunningServer: Sendable {
     api.audit = auditLog
     let local = try LocalArchive(
       of: member, schedule: settings.backups.localSchedule,
-      uploadInterval: settings.backups.uploadInterval, log: configuration.log)
+      uploadInterval: settings.backups.uploadInterval,
+      hasNewStoreFlag: settings.backups.startsNewStore, log: configuration.log)
     api.backupTarget = { [flags = settings.backups] in local.isKept ? flags.localURL : flags.target
     }
     api.clusterReport = {

@@ -84,6 +84,33 @@ struct StartCheckTests {
     #expect(check(newStore: true).objection(toForcing: behind, branch: nil) == nil)
   }
 
+  @Test("a survivor may not force a new cluster after another timeline has replaced its own")
+  func forcingAfterReplacement() throws {
+    let cluster = try makeCluster()
+    var old = try archiveWrite(in: cluster)
+    old.timeline = TimelineID(rawValue: 1)
+    let current = try archiveWrite(in: cluster)
+    guard case .newerBackups(let backups)? = check().objection(toForcing: old, branch: nil) else {
+      Issue.record("the other timeline was not found")
+      return
+    }
+    #expect(backups.timeline == cluster.timeline)
+
+    var later = old
+    later.lastWriteTime = time.wallTime
+    #expect(check().objection(toForcing: later, branch: nil) == nil, "the other one is older")
+    old.revision = current.revision.next
+    #expect(check().objection(toForcing: old, branch: nil) == nil, "the other one began empty")
+  }
+
+  @Test("the mark of --new-store keeps its stored name")
+  func storedMark() throws {
+    let cluster = try makeCluster()
+    _ = try archiveWrite(in: cluster)
+    try target.put("\(cluster.timeline)/marks/new-store", [])
+    #expect(try cluster.archive().catalog(of: cluster.timeline).marks.contains(.newStore))
+  }
+
   @Test("a target is new unless the member, or an earlier release, has run with it")
   func targetRecord() {
     let directory = TemporaryDirectory()

@@ -36,7 +36,7 @@ package final class LocalArchive: Sendable {
   /// - Parameter schedule: nil if the member keeps no local archive. What an earlier process has
   ///   written then still yields to the store, and expires.
   package init(
-    of member: Member, schedule: ArchiveSchedule?, uploadInterval: Duration,
+    of member: Member, schedule: ArchiveSchedule?, uploadInterval: Duration, hasNewStoreFlag: Bool,
     log: @escaping @Sendable (MemberNotice) -> Void
   ) throws {
     let directory = member.configuration.dataDirectory
@@ -53,6 +53,7 @@ package final class LocalArchive: Sendable {
         directory: Self.path(in: directory) + "/job", schedules: { _ in [schedule] },
         openTarget: { _ in BoundedTarget(space: space) })
       settings.uploadInterval = uploadInterval
+      settings.hasNewStoreFlag = hasNewStoreFlag
       // A spool on the same disk would help with nothing.
       settings.spoolBytes = 0
       settings.localTerm = { Self.term(of: member, space.summary) }

@@ -44,8 +44,20 @@ package struct StartCheck {
     guard let own = survivor.timeline else { return nil }
     return objection {
       let catalog = try archive.recentCatalog(of: ArchiveBranch.timeline(of: own, value: branch))
+      if let newest = try archive.catalogs(.near(.latest)).last,
+        newest.timeline != catalog.timeline, Self.hasReplaced(newest, survivor)
+      {
+        return newest
+      }
       return Self.isAhead(catalog, of: survivor) ? catalog : nil
     }
+  }
+
+  /// Whether the store has gone on without the survivor in another timeline, after a restore or an
+  /// earlier forced start. Both raise the revision, which an empty store does not.
+  private static func hasReplaced(_ catalog: TimelineCatalog, _ survivor: Survivor) -> Bool {
+    guard let range = catalog.ranges.last, let time = survivor.lastWriteTime else { return false }
+    return range.endTime > time && range.end.revision > survivor.revision
   }
 
   /// The survivor's last revision is known only after its log has been replayed, which cannot be undone.

@@ -85,6 +85,27 @@ class LocalArchive(Backups):
         archive(first.endpoint, last.data / "local-archive")
         self.assertEqual(len(list((last.data / "local-archive").glob("*/full"))), 1)
 
+    def test_history_fails_across_a_gap(self) -> None:
+        member = Member(self).start(QUICK)
+        folder = member.data / "local-archive"
+        archive(member.endpoint, folder)
+        member.create(MAPS, named("prices"))
+        self.control(member.endpoint, "compaction", str(archive(member.endpoint, folder)))
+        commands = [
+            ["kube", "history", *what, "--from-backups", *api]
+            for what in (["cm/prices"], ["--since=1h"]) for api in ([], ["--kubeconfig", str(member.kubeconfig)])]
+        for command in commands:
+            self.control(member.endpoint, *command)
+
+        member.restart("--backup-target=none")
+        member.must("DELETE", MAPS + "/prices")
+        member.create(MAPS, named("prices"))
+        self.control(member.endpoint, "compaction", str(put(member.endpoint, "k")))
+        member.restart(QUICK)
+        until(lambda: len(ranges(folder)) == 2, "the full backup after the gap")
+        for command in commands:
+            self.assertIn("the backups have a gap", self.control(member.endpoint, *command, code=1))
+
     def test_only_a_lasting_store_of_objects_keeps_one(self) -> None:
         def start(*flags: str) -> tuple[str, Path]:
             url = f"http://127.0.0.1:{next(PORTS)}"
@@ -158,6 +179,16 @@ class Refusals(Backups):
                 member.start().get(MAPS + "/prices")
                 member.process.stop()
 
+    def test_the_check_refuses_unusable_credentials(self) -> None:
+        profile = self.folder / "profile"
+        variables = {"AWS_CONFIG_FILE": "/dev/null", "AWS_SHARED_CREDENTIALS_FILE": str(profile), "AWS_EC2_METADATA_DISABLED": "true"}
+        target = f"s3://b/p?region=r&endpoint=http://127.0.0.1:{next(PORTS)}"
+        for lines, code in {"aws_access_key_id = a\naws_secret_access_key = b": 0, "aws_access_key_id = a": 2, "role_arn = r": 2}.items():
+            profile.write_text(f"[default]\n{lines}\n")
+            result = run(PROGRAMS / "keelson", "--check-settings", f"--data-dir={self.folder}/m", f"--backup-target={target}",
+                         f"--backup-key-file={self.key}", environment=variables)
+            self.assertEqual((result.returncode, "AWS profile" in result.stderr), (code, code != 0), result.stderr)
+
     def test_new_store_acts_once(self) -> None:
         member = Member(self, *self.flags)
         self.assertIn("cannot tell", self.refusal(member, f"--backup-target=file://{self.folder}/unmounted"))
@@ -172,6 +203,44 @@ class Refusals(Backups):
         self.assertIn("--new-store has no effect", self.refusal(member, "--new-store"))
         self.assertIn("add --new-store", self.refusal(member))
         member.start("--new-store")
+
+    def test_a_local_archive_guards_like_a_target(self) -> None:
+        member = Member(self, QUICK).start("--new-store")
+        folder = member.data / "local-archive"
+        member.create(MAPS, named("prices"))
+        archive(member.endpoint, folder)
+        until(lambda: list(folder.glob("*/marks/new-store")), "the mark")
+        member.process.stop()
+        shutil.rmtree(member.data / "member")
+        self.assertIn("--new-store has no effect", self.refusal(member, "--new-store"))
+
+        flags = [*self.flags, f"--backup-key-file={self.key}"]
+        self.follow_advice(self.refusal(member, *flags))
+        member.start(*flags).get(MAPS + "/prices")
+
+    def test_a_cluster_restores_one_local_archive(self) -> None:
+        members = start_cluster([Member(self, QUICK, name=name) for name in "abc"])
+        current, other, behind = members
+        archive(behind.endpoint, behind.data / "local-archive")
+        behind.process.stop()
+        until(lambda: current.status(MAPS, "POST", named("late")) in (201, 409), "a leader")
+        archive(current.endpoint, current.data / "local-archive")
+        current.process.stop()
+        other.process.stop()
+        for member in members:
+            shutil.rmtree(member.data / "member")
+        behind.launch()
+        behind.process.wait_until(lambda: "copy the local archive with the highest revision" in behind.process.log.read_text())
+        behind.process.kill()
+
+        copy = shutil.copytree(current.data / "local-archive", self.folder / "copy")
+        for member in members:
+            must_run(PROGRAMS / "keelsonctl", "backup", "restore", f"--backup-target=file://{copy}", "--data-dir", member.data)
+        for member in members:
+            member.launch()
+        for member in members:
+            member.wait()
+        behind.get(MAPS + "/late")
 
     def test_a_survivor_that_is_behind_is_not_forced(self) -> None:
         behind, current, third = start_cluster([Member(self, *self.flags, name=name) for name in "abc"])
