@@ -16,7 +16,8 @@ struct GatewayTests {
   func sameResponses() async throws {
     var shown: [[Shown]] = []
     for kind in [ServerProcess.Kind.etcd, .underTest] {
-      try await withServer(kind) { server in
+      // Only etcd allows all origins by default.
+      try await withServer(kind, flags: ["--cors=*"]) { server in
         var responses: [Shown] = []
         for request in GatewayRequest.table {
           responses.append(try await Self.sendRequest(request, server))

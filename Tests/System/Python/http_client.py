@@ -2,6 +2,7 @@
 
 import http.client
 import json
+import socket
 import ssl
 from collections.abc import Mapping
 from contextlib import closing
@@ -33,15 +34,26 @@ def tls_context(ca: Path | None = None) -> ssl.SSLContext:
     return context
 
 
+class UnixConnection(http.client.HTTPConnection):
+    def __init__(self, path: str) -> None:
+        super().__init__("localhost")
+        self.path = path
+
+    def connect(self) -> None:
+        self.sock = socket.socket(socket.AF_UNIX)
+        self.sock.settimeout(TIMEOUT_SECONDS)
+        self.sock.connect(self.path)
+
+
 class Connection:
-    """A persistent connection to `http://HOST:PORT` or `https://HOST:PORT`, for one request at a time."""
+    """A persistent connection to `http://HOST:PORT`, `https://HOST:PORT` or `unix://PATH`, for one request at a time."""
 
     def __init__(self, url: str, token: str = "", tls: ssl.SSLContext | None = None) -> None:
         scheme, _, address = url.partition("://")
         self.url, self.token = url, token
         self.socket = (
             http.client.HTTPSConnection(address, context=tls or tls_context(), timeout=TIMEOUT_SECONDS) if scheme == "https"
-            else http.client.HTTPConnection(address, timeout=TIMEOUT_SECONDS))
+            else UnixConnection(address) if scheme == "unix" else http.client.HTTPConnection(address, timeout=TIMEOUT_SECONDS))
 
     def send(self, method: str, path: str, body: object = None, headers: Headers = None) -> None:
         """Sends a body that is no string as JSON, and as a merge patch with PATCH."""

@@ -203,7 +203,7 @@ class Disasters(Site):
             self.assertIn("aesgcm:v1:b", machine.control(*source, "--data-dir", machine.data, code=1))
             self.assertFalse((machine.data / "member").exists())
             machine.record.unlink(missing_ok=True)
-            self.assertIn("has not finished: repeat it", machine.refusal())
+            self.assertIn("has not finished: repeat it", machine.refusal("--new-store"))
         machine.restore("--skip-key-check")
         self.target.rename(self.folder / "unmounted")
         machine.start()

@@ -54,9 +54,9 @@ class Machine:
         self.launch(*flags)
         self.wait_for()
 
-    def refusal(self) -> str:
+    def refusal(self, *flags: str) -> str:
         """Returns the log of a start that must fail."""
-        self.launch()
+        self.launch(*flags)
         assert self.process.child.wait(TIMEOUT_SECONDS) == 1, self.log
         return self.log
 

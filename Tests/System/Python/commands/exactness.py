@@ -3,6 +3,7 @@
 import json
 import os
 import pty
+import re
 import shlex
 import socket
 import ssl
@@ -94,7 +95,10 @@ class Words(WithMember):
         [listed] = json.loads(self.command(f"keelsonctl backup list {self.target} -o json").stdout)["timelines"][0]["ranges"]
         for end in "from", "to":
             restored = self.command(f"keelsonctl backup restore {self.target} --at {listed[end + 'Time']} --data-dir {end}")
-            self.assertIn(f"restored revision {listed[end + 'Revision']} ", restored.stdout + restored.stderr)
+            # Several revisions can have one time, which selects the last of them.
+            revision, moment = re.findall(r"restored revision (\d+) of (\S+)", restored.stdout)[0]
+            self.assertGreaterEqual(int(revision), listed[end + "Revision"])
+            self.assertLessEqual(moment, listed[end + "Time"])
 
     def test_kubeconfig(self):
         self.member.create(MAPS, named("rates"))

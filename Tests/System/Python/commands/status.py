@@ -55,7 +55,7 @@ class Cluster(StatusCase):
     def test_members_fail_one_after_another(self):
         key = self.write("key", "A" * 43 + "=")
         flags = ("--unsafe-no-fsync", *self.backup_flags(), f"--backup-key-file={key}")
-        members = {member.name: member for member in start_cluster([Member(self, *flags, name=name) for name in "abc"])}
+        members = {member.name: member for member in start_cluster([Member(self, *flags, name=name, sockets=True) for name in "abc"])}
         report = self.report(members["a"], lambda report: is_healthy(report) and "lastDrill" in report["backups"])
         leader, follower, other = (members[row["name"]] for row in sorted(report["members"], key=lambda row: row["role"]))
 
@@ -99,7 +99,7 @@ class Cluster(StatusCase):
         self.assertEqual(problems(self.report(complete))["backup_target_missing"], ["b"])
 
     def test_the_plugin_needs_the_right_of_the_health_page(self):
-        member = self.use(Member(self, "--unsafe-no-fsync").start())
+        member = self.use(Member(self, "--unsafe-no-fsync", sockets=True).start())
         refused = self.plugin("status --as ann", code=2)
         self.assertIn('cannot get resource "health"', refused.stderr)
         self.assertEqual(refused.stdout, "")
@@ -184,7 +184,7 @@ class Terminal(StatusCase):
         return output.decode().replace("\r\n", "\n")
 
     def test_commands(self):
-        self.use(Member(self, "--unsafe-no-fsync").start())
+        self.use(Member(self, "--unsafe-no-fsync", sockets=True).start())
         for currency in ("CHF", "EUR"):
             self.write("map.yaml", MAP.format(currency))
             self.plugin("apply -f map.yaml")

@@ -198,12 +198,17 @@ class Case(unittest.TestCase):
 
 
 class Member(Client):
-    """A member with the Kubernetes API, and its administrator's client."""
+    """A member with the Kubernetes API, and its administrator's client.
 
-    def __init__(self, case: Case, *flags: str, name: str = "m", port: int = 0, host: str = "127.0.0.1") -> None:
+    Its etcd and peer ports are open on loopback, which `status` reports. With `sockets`, they are Unix sockets instead.
+    """
+
+    def __init__(self, case: Case, *flags: str, name: str = "m", port: int = 0, host: str = "127.0.0.1", sockets: bool = False) -> None:
         super().__init__(port or next(PORTS))
         self.case, self.name, self.data = case, name, case.folder / name
         self.endpoint, self.peer = f"http://127.0.0.1:{next(PORTS)}", f"http://127.0.0.1:{next(PORTS)}"
+        if sockets:
+            self.endpoint, self.peer = f"unix://{self.data}.client", f"unix://{self.data}.peer"
         self.kubeconfig = self.data / "kube/admin.kubeconfig"
         self.wrapper: list[str] = []
         self.flags = [

@@ -28,7 +28,7 @@ def write_key(path: Path, name: str) -> str:
 class Problems(Case):
     def test_probes_page_metrics_and_log_agree(self) -> None:
         keys = self.folder / "keys"
-        member = Member(self, write_key(keys, "original")).start()
+        member = Member(self, write_key(keys, "original"), sockets=True).start()
         self.assertEqual(problems(member), [])
         self.assertIn("[+]kubernetes ok", member.etcd(BOTH_READY + "&verbose").content)
         member.process.stop()
