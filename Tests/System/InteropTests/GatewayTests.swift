@@ -16,8 +16,8 @@ struct GatewayTests {
   func sameResponses() async throws {
     var shown: [[Shown]] = []
     for kind in [ServerProcess.Kind.etcd, .underTest] {
-      // Only etcd allows all origins by default.
-      try await withServer(kind, flags: ["--cors=*"]) { server in
+      // Only etcd allows all origins and hosts by default.
+      try await withServer(kind, flags: ["--cors=*", "--host-whitelist=*"]) { server in
         var responses: [Shown] = []
         for request in GatewayRequest.table {
           responses.append(try await Self.sendRequest(request, server))

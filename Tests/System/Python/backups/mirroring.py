@@ -142,7 +142,7 @@ class Basics(EtcdCase):
         self.refused("the source is a mirror's copy", KEELSONCTL, self.copy, "mirror", self.source_url)
         self.mirror.kill()
         self.member.stop()
-        self.start_copy(f"--listen-kube-urls=https://127.0.0.1:{next(PORTS)}")
+        self.start_copy("--allow-unauthenticated-etcd", f"--listen-kube-urls=https://127.0.0.1:{next(PORTS)}")
         self.member.wait_until(lambda: "the store is a mirror's copy" in self.member.log.read_text())
         self.assertEqual(read_copy(self.copy), read(self.source, *self.login)[1])
 

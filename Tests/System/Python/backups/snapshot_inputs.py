@@ -144,7 +144,7 @@ class Listings(Case):
         _, url = self.start_etcd(PROGRAMS / "keelson")
         for number in range(12):
             run(KEELSONCTL, f"--endpoints={url}", "put", f"large/{number}", stdin=os.urandom(750_000).hex())
-        must_run(KEELSONCTL, f"--endpoints={url}", "backup", "create", "--target", bucket.url)
+        must_run(KEELSONCTL, f"--endpoints={url}", "backup", "create", "--allow-unencrypted-backups", "--target", bucket.url)
         self.assertTrue(any("uploadId" in request.query for request in bucket.requests))
 
 
