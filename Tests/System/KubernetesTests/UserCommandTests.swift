@@ -20,6 +20,7 @@ struct UserCommandTests {
       [
         "AtMember.test_roles_that_lead_to_cluster_admin",
         "AtMember.test_groups_that_lead_to_cluster_admin",
+        "AtMember.test_a_role_adds_to_earlier_groups",
       ])
   }
 

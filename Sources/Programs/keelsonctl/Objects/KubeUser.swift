@@ -86,7 +86,8 @@ struct KubeUser: AsyncParsableCommand {
     let plan = try await binding?.plan(in: enrollment)
     var session = keepsFile ? try await file.existingSession(of: request, in: enrollment) : nil
     let check = EscalationCheck(
-      user: name, binding: plan?.newBinding, groups: keepsFile ? [] : group)
+      user: name, binding: plan?.newBinding, groups: keepsFile ? [] : group,
+      keptGroups: session?.groups ?? [])
     if !allowEscalation { try await check.run(in: enrollment) }
 
     if keepsFile {

@@ -100,6 +100,21 @@ class AtMember(Users):
             run(line)
             run(f"user {name}-admin --group admins")
 
+    def test_a_role_adds_to_earlier_groups(self):
+        self.command("kubectl create clusterrolebinding robot --clusterrole cluster-admin --serviceaccount shop:default")
+        for verb in "get", "create":
+            self.command(f"kubectl create role {verb} -n shop --verb {verb} --resource secrets")
+        self.command("kubectl create rolebinding readers -n shop --role get --group readers")
+        for name, run in ("ann", self.plugin), ("bob", self.ctl):
+            run(f"user {name} --group readers")
+            before = self.state()
+            for out in "", " --out second.kubeconfig":
+                refusal = run(f"user {name} -n shop --role create{out}", code=1).stderr
+                self.assertIn(f"{name} can become cluster-admin", refusal)
+            self.assertEqual(self.state(), before)
+            run(f"user {name} -n shop --clusterrole view")
+            run(f"user {name}-alone -n shop --role create")
+
     def test_slips(self):
         self.plugin("user ann")
         self.write("notes.kubeconfig", "notes")

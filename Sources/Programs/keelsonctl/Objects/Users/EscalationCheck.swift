@@ -12,6 +12,8 @@ struct EscalationCheck {
   let user: String
   let binding: UserBinding?
   let groups: [String]
+  /// The groups of the kubeconfig that the user keeps.
+  let keptGroups: [String]
 
   static let levelLabel: ByteString = "pod-security.kubernetes.io/enforce"
 
@@ -41,7 +43,32 @@ struct EscalationCheck {
     let escalation = try await access.escalation(
       of: ByteString(user), with: binding?.object, joining: groups.map { ByteString($0) })
     if let escalation { throw await refusal(of: escalation, in: source) }
+    if let combined = try await escalationWithEarlierGroups(access, in: source) {
+      throw await refusal(of: combined, in: source)
+    }
     if access.isIncomplete { throw unchecked(because: "some roles or bindings cannot be read") }
+  }
+
+  /// A binding also applies to the user's earlier certificates, and so adds to their groups' rights.
+  private func escalationWithEarlierGroups(_ access: ClusterAccess, in source: any ObjectSource)
+    async throws -> ClusterAccess.Escalation?
+  {
+    guard let binding else { return nil }
+    let name = ByteString(user)
+    var earlier = Set(keptGroups.map { ByteString($0) })
+    let certificates = try? await ReviewTarget(source).certificates().items
+    for certificate in certificates ?? [] where certificate.string("user") == name {
+      let status = certificate.string("status")
+      guard status == "valid" || status == "unknown" else { continue }
+      earlier.formUnion(certificate.list("groups").compactMap(\.string))
+    }
+    earlier.remove("system:authenticated")
+    if earlier.isEmpty { return nil }
+
+    // A way that the groups open by themselves is not the work of this binding.
+    let held = earlier.sorted()
+    if try await access.escalation(of: name, with: nil, joining: held) != nil { return nil }
+    return try await access.escalation(of: name, with: binding.object, joining: held)
   }
 
   private func unchecked(because reason: String) -> Failure {

@@ -11,6 +11,8 @@ internal import KeelsonHTTPTransport
 /// A client with a kubeconfig that the server has accepted as that of a user.
 struct UserSession {
   let client: APIClient
+  /// The groups in which the server sees the user.
+  let groups: [String]
 
   private static let timeoutSeconds = 10.0
 
@@ -44,8 +46,9 @@ struct UserSession {
       throw Failure(.error, "the server takes its user for \"\(name)\"")
     }
 
-    let groups = review.list("status", "userInfo", "groups").compactMap(\.string).map(String.init)
-    if let missing = request.groups.first(where: { !$0.isEmpty && !groups.contains($0) }) {
+    groups = review.list("status", "userInfo", "groups").compactMap(\.string).map(String.init)
+    if let missing = request.groups.first(where: { [groups] in !$0.isEmpty && !groups.contains($0) }
+    ) {
       throw Failure(.error, "its user is not in the group \"\(missing)\"")
     }
   }
