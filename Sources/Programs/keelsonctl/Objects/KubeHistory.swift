@@ -4,6 +4,7 @@ internal import KeelsonSourceClients
 internal import ArgumentParser
 internal import KeelsonAPIMachinery
 internal import KeelsonAuthorization
+internal import KeelsonClient
 internal import KeelsonDocuments
 internal import KeelsonKubernetesConnection
 internal import KeelsonObjectPrinting
@@ -96,7 +97,7 @@ struct KubeHistory: AsyncParsableCommand {
       Output.writeError(
         "Note: with an object, --user is the login; --author \(name) selects changes\n")
     }
-    let source = try await open(global)
+    let source = try await open(global, since: selection.since)
     let query = try await KubeQuery(words, command: "history", in: source)
     guard query.isOne, let request = query.requests.first, let name = request.names.first else {
       throw Failure.badArguments("kube history command needs the kind and the name of one object")
@@ -115,7 +116,7 @@ struct KubeHistory: AsyncParsableCommand {
     }
     printer.finish()
     let compacted = gaps.compacted
-    unseen.report(since: selection.since, after: compacted)
+    let missed = unseen.report(since: selection.since, after: compacted)
     if count == 0 {
       gaps.report(of: nil)
       let names = KnownNames(source, reaching: selection)
@@ -134,18 +135,30 @@ struct KubeHistory: AsyncParsableCommand {
       Output.writeError("No changes match.\n")
     }
     gaps.report(of: isComplete ? nil : "versions")
-    try gaps.requireContinuous()
+    try gaps.requireContinuous(besides: missed)
   }
 
   /// Through the etcd API, the command reads the member's backups itself.
-  private func open(_ global: ConnectionOptions) async throws -> any ObjectSource {
+  private func open(_ global: ConnectionOptions, since: Duration?) async throws -> any ObjectSource
+  {
     var source = source
-    if fromBackups, source.snapshot == nil, source.server.kube.kubeconfig == nil,
-      Plugin.flags == nil
-    {
-      source.archive = try await source.archive.caughtUp(with: global)
+    let usesEtcd =
+      source.snapshot == nil && source.server.kube.kubeconfig == nil && Plugin.flags == nil
+    var usesBackups = usesEtcd && fromBackups
+    if usesEtcd, !fromBackups, source.archive.target == nil, let since {
+      usesBackups = try await Self.hasOnlyInBackups(since, at: Session(global).client)
     }
+    if usesBackups { source.archive = try await source.archive.caughtUp(with: global) }
     return try await source.open(global)
+  }
+
+  /// Whether a member has compacted the changes of a time, and keeps backups. etcd tells neither.
+  private static func hasOnlyInBackups(_ time: Duration, at client: StoreClient) async -> Bool {
+    guard let start = try? await client.historyStart(),
+      HistoryReach.Cause(rawValue: start.cause) != .start,
+      start.seconds ?? .max >= time.components.seconds
+    else { return false }
+    return (try? await client.backupTarget()) != nil
   }
 
   private func selection() throws -> HistoryQuery {
@@ -185,7 +198,9 @@ struct KubeHistory: AsyncParsableCommand {
       throw Failure.badArguments(
         "a list of changes is a table up to now; -o, --at and --revision need an object")
     }
-    let source = try await Plugin.$flags.withValue(flags) { try await open(global) }
+    let source = try await Plugin.$flags.withValue(flags) {
+      try await open(global, since: given.since)
+    }
     if !words.isEmpty {
       let requests = try await KubeQuery(words, command: "history", in: source).requests
       guard requests.count == 1 else {
@@ -230,7 +245,7 @@ struct KubeHistory: AsyncParsableCommand {
         "Note: controllers made \(controllerRows) of these \(rows.count) changes;"
           + " --people leaves them out\n")
     }
-    unseen.report(since: selection.since, after: gaps.compacted)
+    let missed = unseen.report(since: selection.since, after: gaps.compacted)
     // What was compacted before the period is not missing from it.
     let start = selection.since?.components.seconds ?? .min
     let isCovered = gaps.reach.seconds.map { $0 < start } ?? false
@@ -239,7 +254,7 @@ struct KubeHistory: AsyncParsableCommand {
       throw Failure(
         .error, "only the newest \(rows.count) changes are shown; --until shows earlier ones")
     }
-    try gaps.requireContinuous()
+    try gaps.requireContinuous(besides: missed)
   }
 
   /// Takes a service account also in the short form of the review's commands.
@@ -260,7 +275,11 @@ extension HistoryGaps {
   fileprivate var hint: String { hasBackups ? "; --from-backups reaches further" : "" }
 
   /// A reader takes a list without a change for proof that there was none.
-  fileprivate func requireContinuous() throws(Failure) {
+  fileprivate func requireContinuous(besides missed: [UnseenPeriod]) throws(Failure) {
+    if missed.contains(where: { $0.start != .origin && $0.lostAfter != nil }) {
+      throw Failure(
+        .error, "the history is incomplete, because the mirror has missed changes of its source")
+    }
     guard isInterrupted else { return }
     throw Failure(
       .error,
@@ -287,13 +306,14 @@ extension [UnseenPeriod] {
     contains { $0.hidesTime(of: revision) }
   }
 
-  /// Warns of the periods that reach into the history that was shown.
-  fileprivate func report(since: Duration?, after compacted: Revision) {
+  /// Warns of the periods that reach into the history that was shown, and returns them.
+  fileprivate func report(since: Duration?, after compacted: Revision) -> [UnseenPeriod] {
     let start = since?.components.seconds ?? 0
-    for period in self {
-      if let end = period.end, end.revision < compacted || end.time.seconds < start { continue }
-      Output.writeError("Warning: \(period.warning)\n")
+    let shown = filter { period in
+      period.end.map { $0.revision >= compacted && $0.time.seconds >= start } ?? true
     }
+    for period in shown { Output.writeError("Warning: \(period.warning)\n") }
+    return shown
   }
 }
 

@@ -97,6 +97,8 @@ class LocalArchive(Backups):
         for command in commands:
             self.control(member.endpoint, *command)
 
+        self.assertIn("configmaps/prices", self.control(member.endpoint, "kube", "history", "--since=1h"))
+
         member.restart("--backup-target=none")
         member.must("DELETE", MAPS + "/prices")
         member.create(MAPS, named("prices"))

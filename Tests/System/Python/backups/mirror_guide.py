@@ -76,12 +76,12 @@ class Guide(MirrorCase):
             "bash", "-ec", f"exec 2>&1; cd {self.folder}\n{self.local(script)}",
             environment={"PATH": f"{PROGRAMS}:{PEERS}/bin:{os.environ['PATH']}"})
 
-    def command(self, part: str, moment: str = "") -> str:
+    def command(self, part: str, moment: str = "", fails: bool = False) -> str:
         """Runs the command of the guide that has some words."""
         [line] = [line for line in self.commands if part in line]
         self.commands.remove(line)
         line = line.replace(TARGET, f"{TARGET} --encryption-provider-config=/etc/kubernetes/encryption.yaml")
-        return self.shell(SETTINGS + re.sub(r"\d{4}-\S+Z", moment, line))
+        return self.shell(SETTINGS + "! " * fails + re.sub(r"\d{4}-\S+Z", moment, line))
 
     def start_unit(self, name: str, **more: str) -> Process:
         unit = self.local((ROOT / f"deploy/systemd/{name}.service").read_text())
@@ -192,7 +192,7 @@ class Guide(MirrorCase):
         self.record_source()
         must_run(KEELSONCTL, self.source, "compaction", str(self.recorded))
         self.assertIn("changes may be lost", self.command("backup list"))
-        self.assertRegex(self.command("kube history"), r"deleted .* <unknown>\n")
+        self.assertRegex(self.command("kube history", fails=True), r"(?s)deleted [^\n]* <unknown>\n.*has missed changes")
         self.assertRegex(self.command("keelson open", before), r"password +Opaque +1")
 
         self.manager.kill()

@@ -120,6 +120,7 @@ class Basics(EtcdCase):
         self.compact()
         self.start_mirror(reader)
         self.assert_equal_again()
+        self.refused("the mirror has missed changes", KEELSONCTL, self.copy, "kube", "history", "--since=1h")
         recover = ["kube", "recover", "cm/lost", self.target, "--dry-run"]
         error = self.refused("a later version may be lost", KEELSONCTL, self.source, *self.login, *recover)
         last = int(re.findall(r"--revision (\d+)", error)[0])
