@@ -7,7 +7,7 @@ import Testing
 @Suite("packages", .serialized, .release, .enabled(if: ReleaseFiles.exist, ReleaseFiles.reason))
 struct PackageTests {
   /// Does what a new user does: writes a key, applies a manifest, and reads its objects.
-  private func use(_ root: CleanRoot, _ control: String, port: Int) async throws {
+  private func use(_ root: CleanRoot, _ control: String) async throws {
     let manifest = """
       apiVersion: v1
       kind: Namespace
@@ -24,7 +24,7 @@ struct PackageTests {
       (["kube", "get", "configmap/settings", "-n", "shop", "-o", "yaml"], "currency: EUR"),
     ] {
       let response = try await root.run(
-        [control, "--endpoints", "127.0.0.1:\(port)"] + words, input: manifest)
+        [control, "--endpoints", "unix:///tmp/data/etcd.sock"] + words, input: manifest)
       #expect(response.code == 0 && response.output.contains(shown), "\(response)")
     }
   }
@@ -205,12 +205,11 @@ struct PackageTests {
     let port = LoopbackPorts.next()
     let server = try root.start(
       [
-        "/bin/keelson", "--data-dir=/tmp/data", "--listen-client-urls=http://127.0.0.1:\(port)",
-        "--listen-kube-urls=https://127.0.0.1:\(LoopbackPorts.next())",
+        "/bin/keelson", "--data-dir=/tmp/data", "--listen-kube-urls=https://127.0.0.1:\(port)",
       ], user: "65534:65534")
     defer { server.kill() }
     try await server.waitUntilReady()
-    try await use(root, "/bin/keelsonctl", port: port)
+    try await use(root, "/bin/keelsonctl")
     try await usePlugin(root, kubeconfig: "/tmp/data/kube/admin.kubeconfig")
     let secure = try await root.run([
       "/bin/keelsonctl", "--endpoints=https://127.0.0.1:\(port)", "get", "greeting",

@@ -50,7 +50,7 @@ struct EtcdPortTests {
           try await browser.open("http://\(host):\(server.clientPort)/")
           // The member list comes from the gateway.
           try await browser.waits(for: "http://\(server.endpoint)")
-          try await browser.waits(for: "All is well")
+          try await browser.waits(for: "The etcd API has no authentication")
           #expect(try await post("/v3/kv/put") == 200)
         }
         #expect(try await server.control(["get", "page"], program: control).output != "")

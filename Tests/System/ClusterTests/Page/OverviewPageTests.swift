@@ -179,6 +179,7 @@ struct OverviewPageTests {
       "--backup-interval=1s", "--quota-backend-bytes=200000",
       "--backup-target", "file://\(folder.path)", "--cert-file",
       folder.path + "/server.crt", "--key-file", folder.path + "/server.key",
+      "--listen-metrics-urls=https://127.0.0.1:\(LoopbackPorts.next())",
     ]
     try await withServer(.keelson, flags: flags) { server in
       for key in ["a", "b", "c", "d"] {

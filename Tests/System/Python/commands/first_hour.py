@@ -65,7 +65,7 @@ class FirstHour(Commands):
         self.assertEqual(self.command("keelsonctl get greeting").stderr, "")
         self.assertIn("HTTPS server", request(f"http://127.0.0.1:{member.port}", "GET", "/version").content)
         for flag, url in [("listen-client-urls", member.endpoint), ("listen-peer-urls", member.peer), ("listen-kube-urls", member.url)]:
-            second = Member(self, f"--{flag}={url}", name=flag)
+            second = Member(self, f"--{flag}={url}", "--allow-unauthenticated-etcd", name=flag)
             self.assertIn(f"--{flag}: cannot listen", self.command("keelson", *second.flags, code=1).stderr)
         self.command("keelsonctl user add root:secret")
         self.command("keelsonctl auth enable")

@@ -112,7 +112,7 @@ class TestControllers(guide.Guide):
 
 class DifferencesFromEtcd(guide.Guide):
     page = "reference/differences-from-etcd.md"
-    setup = "systemctl start keelson"
+    setup = "sed -i /KEELSON_LISTEN_KUBE_URLS/d /etc/keelson/keelson.env\nsystemctl start keelson"
 
 
 class DifferencesFromKubeAPIServer(guide.Guide):

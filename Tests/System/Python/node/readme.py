@@ -22,4 +22,5 @@ def check_session(bash: Callable[[str], str], data: str, documents: str) -> None
     assert len(outputs) == len(STEPS) > 5, outputs
     for (command, shown), output in zip(STEPS, outputs, strict=True):
         pattern = re.escape(shown).replace(re.escape("…\n"), r"(?:.*\n)*")
-        assert re.fullmatch(pattern + r"\n*", output), f"$ {command}\n{output}"
+        # The manual says once that it leaves this line out.
+        assert re.fullmatch(r"(?:Using the member's settings in .*\n)?" + pattern + r"\n*", output), f"$ {command}\n{output}"

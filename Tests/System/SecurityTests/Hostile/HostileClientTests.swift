@@ -47,7 +47,7 @@ struct HostileClientTests {
         for body in bodies {
           let socket = try RawSocket(port: server.clientPort)
           socket.write(
-            "POST /v3/\(path) HTTP/1.1\r\nHost: h\r\nConnection: close\r\n"
+            "POST /v3/\(path) HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
               + "Content-Length: \(body.utf8.count)\r\n\r\n" + body)
           // A watch stream waits for a request that it can parse.
           if path == "watch" { continue }
@@ -60,7 +60,7 @@ struct HostileClientTests {
       for bytes in [[0xff, 0xfe], [0x7b, 0x22, 0xc3, 0x28, 0x22, 0x3a, 0x31, 0x7d]] as [[UInt8]] {
         let socket = try RawSocket(port: server.clientPort)
         socket.write(
-          "POST /v3/kv/put HTTP/1.1\r\nHost: h\r\nConnection: close\r\n"
+          "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
             + "Content-Length: \(bytes.count)\r\n\r\n")
         socket.write(bytes)
         #expect(String(decoding: socket.readToEnd(), as: UTF8.self).contains(" 400 "))
@@ -90,7 +90,7 @@ struct HostileClientTests {
         idle.append(socket)
       }
       let slow = try (0..<300).map { _ in try RawSocket(port: server.clientPort) }
-      for byte in "POST /v3/kv/put HTTP/1.1\r\nHost: h\r\nX: ".utf8 {
+      for byte in "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nX: ".utf8 {
         for socket in slow { socket.write([byte]) }
       }
       #expect(try await Self.isServed(server.clientPort))
@@ -107,8 +107,8 @@ struct HostileClientTests {
   func slowLoris() async throws {
     try await withServer(.keelson, flags: ["--http-request-timeout", "2s"]) { server in
       let heads = [
-        "GET /health HTTP/1.1\r\nHost: h\r\nX: ",
-        "POST /v3/kv/put HTTP/1.1\r\nHost: h\r\nContent-Length: 900\r\n\r\n{",
+        "GET /health HTTP/1.1\r\nHost: localhost\r\nX: ",
+        "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: 900\r\n\r\n{",
       ]
       let sockets = try heads.flatMap { head in
         try (0..<20).map { _ in
@@ -200,7 +200,7 @@ struct HostileClientTests {
   }
 
   private static func post(_ path: String, _ body: String) -> String {
-    "POST /v3/\(path) HTTP/1.1\r\nHost: h\r\nContent-Length: \(body.utf8.count)\r\n\r\n\(body)"
+    "POST /v3/\(path) HTTP/1.1\r\nHost: localhost\r\nContent-Length: \(body.utf8.count)\r\n\r\n\(body)"
   }
 
   @Test("GHSA-6vch-q96h-7gc3: TLS handshakes that never finish are cut off, and others are served")
