@@ -15,7 +15,7 @@ import images
 import sandbox
 from manual import code_blocks
 from node import KUBELET, Node
-from processes import Daemon, get, log_tails, note, run, until, write
+from processes import Daemon, get, inherited, log_tails, note, run, until, write
 
 PAGE = "docs/control-plane/replace-kube-apiserver.md"
 # The other settings are the cluster's.
@@ -62,7 +62,9 @@ def main() -> None:
     os.environ.update(PATH=f"{stand_in.parent}:{os.environ['PATH']}", KEELSONCTL_DIAL_TIMEOUT="30s", KEELSONCTL_COMMAND_TIMEOUT="60s")
 
     settings = dict(line.split("=", 1) for line in code_blocks(PAGE, "ini")["Start a member"][0].splitlines())
-    member = Daemon("keelson", "keelson", "--data-dir=/var/lib/control-plane", env=os.environ | settings)
+    # keelsonctl finds the member's socket by this variable.
+    os.environ["KEELSON_DATA_DIR"] = settings["KEELSON_DATA_DIR"] = "/var/lib/control-plane"
+    member = Daemon("keelson", "keelson", env=inherited() | settings)
     until("the member", lambda: "ready to serve client requests" in member.log.read_text())
     os.environ.pop("KUBECONFIG", None)
     printed = session("Start the controller manager and the scheduler", {}).split()[-5::2]

@@ -68,6 +68,11 @@ def write(path: str | Path, content: str | dict[str, Any]) -> Path:
     return file
 
 
+def inherited() -> dict[str, str]:
+    """Returns the environment without the tests' own variables, which would stop a member."""
+    return {name: value for name, value in os.environ.items() if not name.startswith("KEELSON_")}
+
+
 class Daemon:
     """A program that runs until it is stopped or the sandbox ends. Its output is in /var/log/NAME.log."""
 
@@ -77,9 +82,7 @@ class Daemon:
 
     def start(self) -> None:
         with self.log.open("a") as log:
-            # The tests' own variables would stop a member.
-            environment = {name: value for name, value in os.environ.items() if not name.startswith("KEELSON_")}
-            self.process = subprocess.Popen(self.words, stdout=log, stderr=log, **{"env": environment, **self.options})
+            self.process = subprocess.Popen(self.words, stdout=log, stderr=log, **{"env": inherited(), **self.options})
 
     def stop(self, how: signal.Signals = signal.SIGTERM) -> int:
         self.process.send_signal(how)

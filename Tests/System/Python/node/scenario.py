@@ -269,8 +269,10 @@ def main() -> None:
                 STEPS[name](site)
             for check in site.final_checks:
                 check()
+            # These members have no peer certificates.
+            expected = ['keelson_problem{problem="etcd_unauthenticated"} 1']
             for member in cluster.members:
-                until(f"{member.name} to report no problem", lambda member=member: not metrics(member, "keelson_problem.* 1$"))
+                until(f"{member.name} to report no other problem", lambda each=member: metrics(each, "keelson_problem.* 1$") == expected)
             note("done")
     except Exception:
         # The error comes last, because a report shows only the end of the output.
