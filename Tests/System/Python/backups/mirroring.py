@@ -312,7 +312,10 @@ class Copy(EtcdCase):
         source = self.source.replace("http:", "https:")
         # Without --key, --cert is refused before any file is read.
         for flag in ("cacert", "cert"):
-            self.start_copy(f"--data-dir={self.folder}/{flag}")
+            # An empty member would refuse the target of the previous one.
+            target = self.folder / f"target-{flag}"
+            target.mkdir()
+            self.start_copy(f"--data-dir={self.folder}/{flag}", f"--backup-target=file://{target}")
             self.refused("absent", KEELSONCTL, source, f"--{flag}={self.folder}/absent", "mirror", "--command-timeout=60s", self.copy_url)
             self.assertGreater(self.lag(), 0, flag)
             self.member.kill()
