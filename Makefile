@@ -25,9 +25,9 @@ QUICK_BUILD := KEELSON_QUICK_BUILD=1 $(SWIFT_BUILD) -c release --scratch-path $(
 RELEASE_FLAGS := -c release --scratch-path $(RELEASE) --static-swift-stdlib -Xlinker --no-export-dynamic -Xlinker --icf=safe \
   -Xswiftc -gline-tables-only -Xcxx -gline-tables-only -Xcc -I$(CURDIR)/$(RELEASE)/include $(call PRECOMPILED,$(RELEASE))
 # Not empty if no source has changed since the start of the last complete `make build`.
-RELEASE_IS_CURRENT = $(shell [ -e $(RELEASE)/built ] && [ -z "$$(find Makefile Package.* scripts/dependency-versions Sources web -newer $(RELEASE)/built -print -quit)" ] && echo yes)
+RELEASE_IS_CURRENT = $(shell [ -e $(RELEASE)/built ] && [ -z "$$(find Makefile Package.* scripts/build/dependency-versions Sources web -newer $(RELEASE)/built -print -quit)" ] && echo yes)
 unexport KEELSON_PROGRAMS
-RUN_TESTS := scripts/run-tests $(QUICK)/release
+RUN_TESTS := scripts/test/run $(QUICK)/release
 WITH_RELEASE := KEELSON_PROGRAMS=$(abspath $(RELEASE))/release
 # Like the files of `make release`, but compressed less, and also from a checkout with changes. Only root can build and test them.
 TRIAL := $(RELEASE)/trial
@@ -35,7 +35,7 @@ WITH_TRIAL := KEELSON_TEST_FILES=$(if $(filter 0,$(shell id -u)),$(abspath $(TRI
 # Where `make install` puts things; DESTDIR goes in front.
 PREFIX ?= $(or $(prefix),/usr/local)
 SYSCONFDIR ?= $(or $(sysconfdir),$(if $(filter /usr /usr/local,$(PREFIX)),/etc,$(PREFIX)/etc))
-INSTALL := PREFIX='$(PREFIX)' SYSCONFDIR='$(SYSCONFDIR)' DESTDIR='$(DESTDIR)' scripts/install-programs
+INSTALL := PREFIX='$(PREFIX)' SYSCONFDIR='$(SYSCONFDIR)' DESTDIR='$(DESTDIR)' scripts/build/install-programs
 
 .PHONY: help run quick-headers quick-build build install uninstall package release release-check check test test-release test-published \
   test-long test-build release-test-build trial lint library-docs fuzz bench bench-quick bench-build check-instructions differential simulate torture clean
@@ -61,27 +61,27 @@ help:
 	@echo "make bench            measure Keelson against etcd in one run, and write docs/benchmarks.md (up to an hour)"
 	@echo "                      BENCH='--etcd PATH' compares with another etcd"
 	@echo "make bench-quick      the same with short windows, to $(RELEASE)/benchmarks.md"
-	@echo "make check-instructions  count the instructions for a request, and fail if scripts/instructions allows fewer"
+	@echo "make check-instructions  count the instructions for a request, and fail if scripts/bench/instructions allows fewer"
 	@echo "make simulate         simulate clusters until you press Ctrl-C, or SEEDS of them, from SEED on (default: the time)"
 	@echo "make torture          run real clusters through random faults for MINUTES (5), from SEED on (default: the time)"
 	@echo "make clean            remove build folders"
 
 # Primitives comes first, or its C part, and with it nearly all our modules, would wait for BoringSSL.
 build:
-	@scripts/install-host-packages
-	@scripts/pin-dependencies $(RELEASE)
-	@scripts/precompile-headers $(RELEASE) -O2
-	@scripts/write-commit $(RELEASE)
+	@scripts/build/install-host-packages
+	@scripts/build/pin-dependencies $(RELEASE)
+	@scripts/build/precompile-headers $(RELEASE) -O2
+	@scripts/build/write-commit $(RELEASE)
 	@rm -f $(RELEASE)/built; touch $(RELEASE)/building
 	$(SWIFT_BUILD) $(RELEASE_FLAGS) --target KeelsonPrimitives
 	$(SWIFT_BUILD) $(RELEASE_FLAGS) --target KeelsonShippedPrograms
 	@mv $(RELEASE)/building $(RELEASE)/built
 
 quick-headers:
-	@scripts/install-host-packages
+	@scripts/build/install-host-packages
 	@[ -x $(QUICK)/release/keelson ] || echo "The first build takes several minutes on two processors. Later runs start in seconds."
-	@KEELSON_QUICK_BUILD=1 scripts/pin-dependencies $(QUICK)
-	@scripts/precompile-headers $(QUICK) -O0 $(QUICK)/checkouts/swift-nio-ssl/Sources/CNIOBoringSSL
+	@KEELSON_QUICK_BUILD=1 scripts/build/pin-dependencies $(QUICK)
+	@scripts/build/precompile-headers $(QUICK) -O0 $(QUICK)/checkouts/swift-nio-ssl/Sources/CNIOBoringSSL
 
 quick-build: quick-headers
 	@$(QUICK_BUILD) --target KeelsonShippedPrograms
@@ -94,25 +94,25 @@ uninstall:
 	@$(INSTALL) $(RELEASE)/release --remove
 
 package: build
-	@scripts/package $(RELEASE)/release $(RELEASE)/packages
+	@scripts/release/package $(RELEASE)/release $(RELEASE)/packages
 
 release: release-check build
 	@rm -rf $(RELEASE)/publish
-	@scripts/release $(RELEASE)/release $(RELEASE)/publish
+	@scripts/release/assemble $(RELEASE)/release $(RELEASE)/publish
 
 release-check:
-	@scripts/install-host-packages $(if $(DOCKER),,--image)
-	@scripts/check-release
+	@scripts/build/install-host-packages $(if $(DOCKER),,--image)
+	@scripts/release/check-checkout
 
 run: $(if $(RELEASE_IS_CURRENT),,quick-build)
-	@scripts/run-with-samples $(if $^,$(QUICK),$(RELEASE))/release $(DATA)
+	@scripts/build/run-with-samples $(if $^,$(QUICK),$(RELEASE))/release $(DATA)
 
 check:
 	@[ -n "$$FILTER" ] || { echo "usage: make check FILTER=REGEX, as in FILTER=RaftTests; \`make test\` runs all tests" >&2; exit 2; }
-	@scripts/install-host-packages
-	@scripts/precompile-headers $(CHECK) -O0
+	@scripts/build/install-host-packages
+	@scripts/build/precompile-headers $(CHECK) -O0
 	$(SWIFT_BUILD) $(CHECK_FLAGS) --build-tests
-	@KEELSON_TEST_SEED=$(SEED) scripts/run-tests $(CHECK)/debug "$$FILTER"
+	@KEELSON_TEST_SEED=$(SEED) scripts/test/run $(CHECK)/debug "$$FILTER"
 
 # Like `make run`, it starts the release programs if they are up to date. They need less than half of the CPU time.
 test: $(if $(FILTER),,lint) test-build
@@ -120,7 +120,7 @@ test: $(if $(FILTER),,lint) test-build
 
 # The instruction counts hardly depend on load, so they use the time in which the tests wait.
 test-release: trial
-	@{ [ -n "$$FILTER" ] || exec scripts/check-instructions $(RELEASE)/release $(QUICK)/release/keelson-bench; } & counts=$$!; \
+	@{ [ -n "$$FILTER" ] || exec scripts/bench/check-instructions $(RELEASE)/release $(QUICK)/release/keelson-bench; } & counts=$$!; \
 	  trap 'kill $$counts 2> /dev/null; exit 130' INT TERM; \
 	  $(WITH_RELEASE) $(WITH_TRIAL) KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier release; status=$$?; \
 	  wait $$counts || { echo "FAILED: the instruction counts; repeat them with: make check-instructions"; exit 1; }; exit $$status
@@ -128,7 +128,7 @@ test-release: trial
 # The programs are the tarball's.
 test-published: test-build
 	@[ -e $(RELEASE)/publish/SHA256SUMS ] || { echo "there are no files to test: run \`make release\` first" >&2; exit 1; }
-	@scripts/install-host-packages --release-tests
+	@scripts/build/install-host-packages --release-tests
 	@rm -rf $(RELEASE)/unpacked; mkdir $(RELEASE)/unpacked
 	@tar -xzf $(RELEASE)/publish/keelson-*-linux-$$(dpkg --print-architecture).tar.gz -C $(RELEASE)/unpacked --strip-components=1
 	@status=0; for tier in quick release; do \
@@ -147,48 +147,48 @@ differential: release-test-build
 	  echo "replay with: make differential SEED=$$seed CASES=$(CASES)"; exit $$status
 
 test-build: quick-headers
-	@scripts/install-host-packages --tests
+	@scripts/build/install-host-packages --tests
 	@$(QUICK_BUILD) --build-tests
 
 # The tests come from the quick build, and start the release's programs.
 release-test-build: test-build $(if $(RELEASE_IS_CURRENT),,build)
-	@scripts/install-host-packages --release-tests
-	@scripts/require-release $(RELEASE)/release
+	@scripts/build/install-host-packages --release-tests
+	@scripts/build/require-release $(RELEASE)/release
 
 trial: release-test-build
 	@[ $$(id -u) != 0 ] || { [ -e $(TRIAL)/SHA256SUMS ] && \
 	  [ -z "$$(find $(RELEASE)/built *.md charts deploy docs examples scripts -newer $(TRIAL)/SHA256SUMS -print -quit)" ]; } || \
-	  { rm -rf $(TRIAL) && scripts/release $(RELEASE)/release $(TRIAL) --quick; }
+	  { rm -rf $(TRIAL) && scripts/release/assemble $(RELEASE)/release $(TRIAL) --quick; }
 
 lint:
 	swift format lint --strict --parallel --configuration .swift-format --recursive Package.swift Sources Tests Fuzzing examples --ignore-unparsable-files
-	@scripts/lint-python
+	@scripts/test/lint-python
 
 library-docs: quick-headers
 	@$(QUICK_BUILD) --target KeelsonClient
 	@$(QUICK_BUILD) --target KeelsonKubernetes
-	@scripts/build-library-docs $(QUICK)/release $(QUICK)/documentation
+	@scripts/library/build-docs $(QUICK)/release $(QUICK)/documentation
 
 fuzz:
-	@scripts/fuzz $${FUZZ_SECONDS:-60}
+	@scripts/test/fuzz $${FUZZ_SECONDS:-60}
 
 bench: bench-build
-	@scripts/bench $(RELEASE)/release --output docs/benchmarks.md $(BENCH)
+	@scripts/bench/against-etcd $(RELEASE)/release --output docs/benchmarks.md $(BENCH)
 
 bench-quick: bench-build
-	@scripts/bench $(RELEASE)/release --quick --command "make bench-quick" --output $(RELEASE)/benchmarks.md $(BENCH)
+	@scripts/bench/against-etcd $(RELEASE)/release --quick --command "make bench-quick" --output $(RELEASE)/benchmarks.md $(BENCH)
 
 check-instructions: release-test-build
-	@scripts/check-instructions $(RELEASE)/release $(QUICK)/release/keelson-bench
+	@scripts/bench/check-instructions $(RELEASE)/release $(QUICK)/release/keelson-bench
 
 bench-build: build
-	@scripts/install-host-packages --tests
+	@scripts/build/install-host-packages --tests
 	$(SWIFT_BUILD) $(RELEASE_FLAGS) --product keelson-bench
 
 # A violation ends it, with the command that runs its seed again.
 simulate:
-	@scripts/install-host-packages
-	@scripts/precompile-headers $(RELEASE) -O2
+	@scripts/build/install-host-packages
+	@scripts/build/precompile-headers $(RELEASE) -O2
 	$(SWIFT_BUILD) $(RELEASE_FLAGS) --product keelson-simulator
 	$(RELEASE)/release/keelson-simulator --seed $${SEED:-$$(date +%s)} --seeds $${SEEDS:-1000000}
 

@@ -849,7 +849,7 @@ let package = Package(
   cxxLanguageStandard: .cxx17
 )
 
-// libFuzzer brings its own main function, so this program exists only for `scripts/fuzz`.
+// libFuzzer brings its own main function, so this program exists only for `scripts/test/fuzz`.
 if Context.environment["KEELSON_FUZZING"] != nil {
   package.targets.append(
     .executableTarget(

@@ -12,7 +12,7 @@ struct TestProgram {
 
     // `swift test` runs a custom entry point as XCTest. The runner of `make test` takes over, which
     // isolates the suites and starts no more servers than the machine can run.
-    let runner = URL(filePath: #filePath).appending(path: "../../scripts/run-tests").standardized
+    let runner = URL(filePath: #filePath).appending(path: "../../scripts/test/run").standardized
       .path
     let argument = CommandLine.arguments.dropFirst().first ?? ""
     let words = [runner, Bundle.main.bundlePath, "--xctest=" + argument]

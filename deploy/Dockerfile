@@ -1,11 +1,11 @@
 # syntax=docker/dockerfile:1
 # An image of one member, from the root of a checkout:  docker build -f deploy/Dockerfile -t keelson .
-# The image is the Debian package on a small base. scripts/build-image replaces the stage `package` by a finished package.
+# The image is the Debian package on a small base. scripts/release/build-image replaces the stage `package` by a finished package.
 
 FROM swift:6.3.1-bookworm AS build
 WORKDIR /source
-COPY scripts/install-host-packages scripts/
-RUN scripts/install-host-packages && rm -rf /var/lib/apt/lists/*
+COPY scripts/build/install-host-packages scripts/
+RUN scripts/build/install-host-packages && rm -rf /var/lib/apt/lists/*
 COPY . .
 # What `keelson --version` prints:  --build-arg COMMIT=$(git rev-parse --short=12 HEAD)
 ARG COMMIT

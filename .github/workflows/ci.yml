@@ -44,5 +44,5 @@ jobs:
           path: |
             .peers
             ~/.cache/org.swift.swiftpm
-          key: downloads-${{ hashFiles('scripts/install-host-packages', 'scripts/dependency-versions') }}
+          key: downloads-${{ hashFiles('scripts/build/install-host-packages', 'scripts/build/dependency-versions') }}
       - run: .ci/run ${{ matrix.tier }}

@@ -38,7 +38,7 @@ jobs:
           helm registry login --username "$USERNAME" --password-stdin "${REGISTRY%%/*}" <<< "$PASSWORD"
       - id: push
         run: |
-          scripts/push-release publish "$REGISTRY" > pushed
+          scripts/release/push publish "$REGISTRY" > pushed
           while IFS=@ read -r name digest; do
             key=${name#"$REGISTRY"/}
             printf '%s\n' "${key/\//-}-name=$name" "${key/\//-}-digest=$digest" >> "$GITHUB_OUTPUT"

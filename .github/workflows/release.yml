@@ -81,7 +81,7 @@ jobs:
           merge-multiple: true
           path: parts/arm64
       - run: find parts -type d -empty -delete
-      - run: scripts/merge-releases publish parts/*
+      - run: scripts/release/merge publish parts/*
       - uses: actions/attest-build-provenance@v2
         with:
           subject-path: publish/*

@@ -4,7 +4,7 @@ package import KeelsonPrimitives
 
 /// How the objects of one kind are created and updated. Every requirement has a default.
 ///
-/// To add a kind, add its schema (scripts/tables/README.md), write a strategy in the folder of its API group, and list
+/// To add a kind, add its schema (scripts/generate/tables/README.md), write a strategy in the folder of its API group, and list
 /// it at the top of that module. A kind that needs more also adopts the protocols in `OptionalStrategies.swift`.
 package protocol ResourceStrategy<Object>: Sendable {
   associatedtype Object: ObjectView

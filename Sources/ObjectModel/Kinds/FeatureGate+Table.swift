@@ -5,7 +5,7 @@ internal import KeelsonPrimitives
 extension FeatureGate {
   /// The gates that are off in a supported release, and affect stored objects.
   ///
-  /// `scripts/update-kubernetes` prints the gates of new fields. The defaults are those in Kubernetes'
+  /// `scripts/generate/update-kubernetes` prints the gates of new fields. The defaults are those in Kubernetes'
   /// `pkg/features/kube_features.go`. Remove a row when the gate is on in every `KubernetesRelease`.
   static let all = [
     FeatureGate("ClusterTrustBundle", enabledIn: .v1dot37, kinds: ["ClusterTrustBundle"]),

@@ -6,13 +6,12 @@ struct GeneratedFileTests {
   @Test(
     "match their inputs",
     arguments: [
-      "generate-schema", "generate-views", "generate-default-roles", "generate-protocol",
-      "generate-additions",
+      "schema", "views", "default-roles", "protocol", "additions",
     ])
   func current(generator: String) throws {
     let errors = Pipe()
     let process = Process()
-    process.executableURL = ImportDirectionTests.root.appending(path: "scripts/" + generator)
+    process.executableURL = ImportDirectionTests.root.appending(path: "scripts/generate/" + generator)
     process.arguments = ["--check"]
     process.standardError = errors
     try process.run()

@@ -159,7 +159,8 @@ struct KubernetesStructureTests {
 
   @Test("rules reach the fields of built-in kinds through views")
   func typedFields() throws {
-    let table = ImportDirectionTests.root.appending(path: "scripts/tables/kubernetes-schema.tsv")
+    let table = ImportDirectionTests.root.appending(
+      path: "scripts/generate/tables/kubernetes-schema.tsv")
     let fields = Set(
       try Self.captures(#"^\S+\t(\S+)"#, in: String(contentsOf: table, encoding: .utf8)))
     let files = try Self.sources().filter {
@@ -192,7 +193,8 @@ struct KubernetesStructureTests {
   }
 
   private static func kindNames() throws -> String {
-    let table = ImportDirectionTests.root.appending(path: "scripts/tables/kubernetes-resources.tsv")
+    let table = ImportDirectionTests.root.appending(
+      path: "scripts/generate/tables/kubernetes-resources.tsv")
     return try String(contentsOf: table, encoding: .utf8).split(separator: "\n").dropFirst()
       .map { $0.split(separator: "\t", omittingEmptySubsequences: false)[3] }.joined(separator: "|")
   }

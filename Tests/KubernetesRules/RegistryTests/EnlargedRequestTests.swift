@@ -9,7 +9,7 @@ import Testing
 /// Generates requests, and cuts each off at random points of its work.
 @Suite("Enlarged requests")
 struct EnlargedRequestTests {
-  /// Where `scripts/bench-overload` collects the requests, in sizes up to the limit of a body.
+  /// Where `scripts/bench/overload` collects the requests, in sizes up to the limit of a body.
   private static let folder = ProcessInfo.processInfo.environment["KEELSON_TEST_REQUESTS"]
 
   private var emptyServer: ObjectServer {

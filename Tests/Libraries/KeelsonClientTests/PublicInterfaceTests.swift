@@ -10,18 +10,18 @@ struct PublicInterfaceTests {
 
   private func check(_ script: String, _ arguments: [String] = []) async throws {
     let outcome = try await run(
-      Programs.packageRoot + "/scripts/" + script, [Self.build] + arguments,
+      Programs.packageRoot + "/scripts/library/" + script, [Self.build] + arguments,
       environment: ProcessInfo.processInfo.environment, seconds: 600)
     try #require(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
   }
 
   @Test("keeps every released declaration")
-  func releasedDeclarations() async throws { try await check("check-library-api") }
+  func releasedDeclarations() async throws { try await check("check-api") }
 
   @Test("has documentation without warnings, with all fields on a type's page")
   func documentation() async throws {
     let folder = try TemporaryDirectory()
-    try await check("build-library-docs", [folder.path])
+    try await check("build-docs", [folder.path])
 
     let pages = "/KeelsonKubernetes.doccarchive/data/documentation/keelsonkubernetes"
     let page = try String(contentsOfFile: folder.path + pages + "/pod.json", encoding: .utf8)

@@ -8,7 +8,7 @@ import Testing
 
 @Suite("completion in shells")
 struct CompletionTests {
-  /// `scripts/install-host-packages --tests` installs all three shells.
+  /// `scripts/build/install-host-packages --tests` installs all three shells.
   private static func path(of shell: String) -> String? {
     ["/bin", "/usr/bin", "/usr/local/bin"].map { $0 + "/" + shell }
       .first(where: FileManager.default.isExecutableFile)

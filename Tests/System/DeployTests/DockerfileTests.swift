@@ -50,7 +50,7 @@ struct DockerfileTests {
 
     let manifest = try String(contentsOfFile: Self.root + "/Package.swift", encoding: .utf8)
     let documents = try String(
-      contentsOfFile: Self.root + "/scripts/install-documents", encoding: .utf8)
+      contentsOfFile: Self.root + "/scripts/build/install-documents", encoding: .utf8)
     let installed = documents.split(separator: "\n").filter { $0.contains(/^(PAGES|FOLDERS) =/) }
       .joined()
     let needed =

@@ -6,7 +6,10 @@ import Testing
 struct QuickBuildTests {
   @Test(
     "is neither shipped nor measured",
-    arguments: ["install-programs", "package", "bench", "bench-startup", "check-instructions"])
+    arguments: [
+      "build/install-programs", "release/package", "bench/against-etcd", "bench/startup",
+      "bench/check-instructions",
+    ])
   func refused(by script: String) async throws {
     let folder = try TemporaryDirectory()
     let outcome = try await run(

@@ -2,7 +2,7 @@ import Foundation
 import KeelsonProcessHarness
 import Testing
 
-/// The files that `scripts/release` has written: those to be published, or a trial of them.
+/// The files that `scripts/release/assemble` has written: those to be published, or a trial of them.
 enum ReleaseFiles {
   static let folder = ProcessInfo.processInfo.environment["KEELSON_TEST_FILES"] ?? ""
   static let exist = !folder.isEmpty

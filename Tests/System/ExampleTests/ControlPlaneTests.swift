@@ -21,9 +21,10 @@ struct ControlPlaneTests {
   func shellcheck() async throws {
     let scripts = [
       "examples/kube-apiserver/control-plane", "examples/clients/shell/settings.sh",
-      "scripts/run-with-samples", "scripts/install-host-packages", "deploy/debian/preinst",
-      "scripts/install-programs", "scripts/package",
-      "scripts/check-release", "scripts/release", "scripts/merge-releases",
+      "scripts/build/run-with-samples", "scripts/build/install-host-packages",
+      "deploy/debian/preinst",
+      "scripts/build/install-programs", "scripts/release/package",
+      "scripts/release/check-checkout", "scripts/release/assemble", "scripts/release/merge",
       "deploy/debian/postinst", "deploy/debian/prerm", "deploy/debian/postrm",
       "deploy/systemd/check-unit", "deploy/install.sh", "deploy/check-manifests",
     ]

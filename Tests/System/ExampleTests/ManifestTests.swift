@@ -40,7 +40,8 @@ struct ManifestTests {
   @Test("are installed with the manual, whose links all lead to installed files")
   func installed() async throws {
     let folder = try TemporaryDirectory()
-    #expect(try await run(Documents.root + "/scripts/install-documents", [folder.path]).code == 0)
+    #expect(
+      try await run(Documents.root + "/scripts/build/install-documents", [folder.path]).code == 0)
     let files = try FileManager.default.subpathsOfDirectory(atPath: folder.path)
     #expect(files.contains("examples/manifests/20-config.yaml"))
     for file in files where file.hasSuffix(".md") {

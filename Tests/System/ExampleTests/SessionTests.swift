@@ -72,7 +72,7 @@ struct SessionTests {
     let kube = "127.0.0.1:\(LoopbackPorts.next())"
     for isFirst in [true, false] {
       let child = try ChildProcess(
-        Documents.root + "/scripts/run-with-samples", [programs, folder.path + "/data"],
+        Documents.root + "/scripts/build/run-with-samples", [programs, folder.path + "/data"],
         environment: [
           "KEELSON_KUBE_ENDPOINT": kube,
           "ETCDCTL_ENDPOINTS": "127.0.0.1:1",

@@ -1,6 +1,6 @@
 internal import KeelsonPrimitives
 
-/// What a kube-apiserver 1.37.0 makes at its first start. Written by scripts/generate-default-roles.
+/// What a kube-apiserver 1.37.0 makes at its first start. Written by scripts/generate/default-roles.
 extension BootstrapPolicy {
   /// Each role, with its namespace in front if it has one; the label behind `>` has it taken up by others, and that behind
   /// `<` takes up others. Then its rules: verbs, groups, resources and names, or verbs and paths.

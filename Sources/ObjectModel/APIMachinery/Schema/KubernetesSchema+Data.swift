@@ -1,4 +1,4 @@
-// Written by scripts/generate-schema: do not edit.
+// Written by scripts/generate/schema: do not edit.
 
 internal import KeelsonPrimitives
 

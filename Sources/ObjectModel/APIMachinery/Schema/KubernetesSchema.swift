@@ -1,7 +1,7 @@
 internal import KeelsonDocuments
 public import KeelsonPrimitives
 
-/// The built-in types and resources, parsed from the text that `scripts/generate-schema` writes.
+/// The built-in types and resources, parsed from the text that `scripts/generate/schema` writes.
 ///
 /// The whole schema is parsed on first use. Cost: about 2 ms.
 public final class KubernetesSchema: Sendable {

@@ -1,4 +1,4 @@
-// Written by scripts/generate-views: do not edit.
+// Written by scripts/generate/views: do not edit.
 // swift-format-ignore-file
 
 public import KeelsonDocuments

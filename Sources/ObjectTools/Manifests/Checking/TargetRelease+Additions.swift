@@ -1,4 +1,4 @@
-// Written by scripts/generate-additions: do not edit.
+// Written by scripts/generate/additions: do not edit.
 // swift-format-ignore-file
 
 internal import KeelsonPrimitives

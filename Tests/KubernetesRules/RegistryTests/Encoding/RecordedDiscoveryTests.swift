@@ -29,7 +29,7 @@ struct RecordedDiscoveryTests {
       return Set(rows.filter { $0.count < 14 || $0[13].isEmpty }.map { Array($0.prefix(11)) })
     }
     let name: String = "kubernetes-schema.tsv"
-    let ours: String = #filePath + "/../../../../../scripts/tables/" + name
+    let ours: String = #filePath + "/../../../../../scripts/generate/tables/" + name
     let changed = try rows(URL(filePath: ours).standardized.path)
       .symmetricDifference(rows(#require(TestSettings.dataFolder(name))))
     return Set(changed.map { ByteString(String($0[0])) })

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from differential.kind_requests import Schemas
 from harness import Client
 
-STORAGE_PATHS = Path(__file__).parents[4] / "scripts/tables/kubernetes-storage-paths.tsv"
+STORAGE_PATHS = Path(__file__).parents[4] / "scripts/generate/tables/kubernetes-storage-paths.tsv"
 VALUES_BY_TYPE = {
     "Quantity": "2", "IntOrString": 2, "Time": "2001-02-03T04:05:06Z", "MicroTime": "2001-02-03T04:05:06.000007Z",
     "RawExtension": {"a": 1}, "ObjectMeta": {"labels": {"a": "b"}}, "JSONSchemaProps": {"type": "object"},

@@ -8,10 +8,11 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[4]
-PAGES = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), ROOT / "scripts/tables/README.md", ROOT / "Makefile"]
+PAGES = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), ROOT / "scripts/generate/tables/README.md", ROOT / "Makefile"]
 MANUAL = "".join(page.read_text() for page in PAGES if page.name != "CHANGELOG.md")
 # Like a user's shell, this has none of the variables of the tests.
 ENVIRONMENT = {"PATH": os.environ["PATH"], "PYTHONDONTWRITEBYTECODE": "1"}
+TESTED_GENERATORS = re.compile("generate/(additions|default-roles|protocol|reference-pages|schema|views)")
 REPOSITORY_PATH = re.compile(r"(?<![\w/$}).-])(?:scripts|Sources|Tests|examples|deploy|charts)/[\w./+-]*\w(?![\w./+-]*[*$…{])")
 
 
@@ -38,10 +39,9 @@ class EntryPoints(unittest.TestCase):
         self.assertLessEqual(set(re.findall(r"--(?:target|product) (\S+)", commands)), modules)
 
     def test_scripts(self):
-        names = {path for path in REPOSITORY_PATH.findall(MANUAL) if re.fullmatch(r"scripts/[\w-]+", path)}
-        self.assertIn("scripts/check-package", names)
-        # Another test runs the generators.
-        for name in sorted(name for name in names if not (ROOT / name).is_dir() and "generate-" not in name):
+        names = {path for path in REPOSITORY_PATH.findall(MANUAL) if re.fullmatch(r"scripts/\w+/[\w-]+", path)}
+        self.assertIn("scripts/library/check-package", names)
+        for name in sorted(name for name in names if not (ROOT / name).is_dir() and not TESTED_GENERATORS.search(name)):
             with self.subTest(name):
                 text = (ROOT / name).read_text()
                 interpreter = text.partition("\n")[0]

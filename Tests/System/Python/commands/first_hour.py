@@ -35,7 +35,7 @@ class Server(Commands):
 class FirstHour(Commands):
     def test_make_run(self):
         def start():
-            script = self.start(f"{SAMPLES}/../../scripts/run-with-samples", PROGRAMS, self.folder / "data")
+            script = self.start(f"{SAMPLES}/../../scripts/build/run-with-samples", PROGRAMS, self.folder / "data")
             self.addCleanup(script.stop)
             script.wait_until(lambda: "Ctrl-C" in script.log.read_text())
             return script

@@ -16,7 +16,7 @@ GIT = "git -c user.name=test -c user.email=test@example.com"
 
 class Repository(unittest.TestCase):
     def test_version(self):
-        done = subprocess.run([ROOT / "scripts/check-version"], text=True, capture_output=True, timeout=120)
+        done = subprocess.run([ROOT / "scripts/release/check-version"], text=True, capture_output=True, timeout=120)
         self.assertEqual(done.returncode, 0, done.stderr)
 
     def test_one_toolchain(self):
@@ -33,9 +33,11 @@ class Scripts(unittest.TestCase):
 
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.write("scripts/released-versions", "1.9.0 1 2.0.0 digest\n")
-        for name in ("check-version", "check-release", "merge-releases", "pin-dependencies", "install-documents"):
-            shutil.copy(ROOT / "scripts" / name, self.root / "scripts")
+        self.write("scripts/release/released-versions", "1.9.0 1 2.0.0 digest\n")
+        (self.root / "scripts/build").mkdir()
+        for name in ("release/check-version", "release/check-checkout", "release/merge", "build/pin-dependencies",
+                     "build/install-documents"):
+            shutil.copy(ROOT / "scripts" / name, self.root / "scripts" / name)
         self.write(".swift-version", re.findall(r"Swift version (\S+)", subprocess.getoutput("swift --version"))[0])
         self.set_level(1)
         self.set_version("1.10.0", chart="2.1.0")
@@ -60,47 +62,47 @@ class Scripts(unittest.TestCase):
 
     def release(self):
         self.set_version("1.10.0", chart="2.1.0", date="2027-01-02")
-        self.shell("scripts/check-version", error="not recorded")
-        self.shell("scripts/check-version --record")
+        self.shell("scripts/release/check-version", error="not recorded")
+        self.shell("scripts/release/check-version --record")
 
     def test_changes_need_a_new_version(self):
         self.release()
         self.write("charts/keelson/templates/new.yaml", "kind: Service\n")
-        self.shell("scripts/check-version --record", error="the chart has changed")
+        self.shell("scripts/release/check-version --record", error="the chart has changed")
         self.set_level(2)
-        self.shell("scripts/check-version", error="the feature level has changed")
+        self.shell("scripts/release/check-version", error="the feature level has changed")
 
         self.set_version("1.11.0", chart="2.1.0")
-        self.shell("scripts/check-version", error="must be above 2.1.0")
+        self.shell("scripts/release/check-version", error="must be above 2.1.0")
         self.set_version("1.11.0", chart="2.2.0")
-        self.shell("scripts/check-version")
+        self.shell("scripts/release/check-version")
 
     def test_a_tag_needs_dates_and_an_address(self):
-        self.shell(f"git init && git add . && {GIT} commit -m first && scripts/check-release")
-        self.shell("TAG=v1.9.0 scripts/check-release", error="is v1.10.0, not v1.9.0")
-        self.shell("git tag v1.10.0 && scripts/check-release", error="no date in CHANGELOG.md")
+        self.shell(f"git init && git add . && {GIT} commit -m first && scripts/release/check-checkout")
+        self.shell("TAG=v1.9.0 scripts/release/check-checkout", error="is v1.10.0, not v1.9.0")
+        self.shell("git tag v1.10.0 && scripts/release/check-checkout", error="no date in CHANGELOG.md")
 
         self.release()
-        self.shell("scripts/check-release", error="clean checkout")
-        self.shell(f"{GIT} commit -am second && TAG=v1.10.0 scripts/check-release", error="does not have the tag")
-        self.shell("git tag -f v1.10.0 && scripts/check-release", error="set DOWNLOAD_URL")
-        self.shell("DOWNLOAD_URL=https://example.com scripts/check-release", error="set REGISTRY")
-        self.shell("DOWNLOAD_URL=https://example.com REGISTRY=example.com/team scripts/check-release")
+        self.shell("scripts/release/check-checkout", error="clean checkout")
+        self.shell(f"{GIT} commit -am second && TAG=v1.10.0 scripts/release/check-checkout", error="does not have the tag")
+        self.shell("git tag -f v1.10.0 && scripts/release/check-checkout", error="set DOWNLOAD_URL")
+        self.shell("DOWNLOAD_URL=https://example.com scripts/release/check-checkout", error="set REGISTRY")
+        self.shell("DOWNLOAD_URL=https://example.com REGISTRY=example.com/team scripts/release/check-checkout")
 
     def test_a_release_needs_its_toolchain_and_an_image(self):
         self.shell(f"git init && git add . && {GIT} commit -m first")
-        self.shell("REGISTRY=example.com/Team scripts/check-release", error="lower case")
-        self.shell("DOCKER=false scripts/check-release", error="cannot build the image")
+        self.shell("REGISTRY=example.com/Team scripts/release/check-checkout", error="lower case")
+        self.shell("DOCKER=false scripts/release/check-checkout", error="cannot build the image")
         self.write(".swift-version", "6.0.1")
-        self.shell(f"{GIT} commit -am second && scripts/check-release", error="built with Swift 6.0.1")
+        self.shell(f"{GIT} commit -am second && scripts/release/check-checkout", error="built with Swift 6.0.1")
 
     def test_dependencies_get_their_exact_versions(self):
         def manifest(name, dependencies):
             return f'// swift-tools-version: 6.0\nimport PackageDescription\nlet package = Package(name: "{name}"{dependencies})\n'
 
         def pin(version, error=""):
-            self.write("scripts/dependency-versions", f"# A comment.\n{url} {version}\n")
-            self.shell("scripts/pin-dependencies .build", error)
+            self.write("scripts/build/dependency-versions", f"# A comment.\n{url} {version}\n")
+            self.shell("scripts/build/pin-dependencies .build", error)
             return [each["state"]["version"] for each in json.loads((self.root / "Package.resolved").read_text())["pins"]]
 
         url = f"file://{self.root}/library"
@@ -113,7 +115,7 @@ class Scripts(unittest.TestCase):
         self.assertEqual(pin("1.1.0"), ["1.1.0"])
         self.assertEqual(pin("1.0.0"), ["1.0.0"])
         pin("1.0.1", error="has no version 1.0.1")
-        pin("0.9.0", error="update scripts/dependency-versions for library 1.")
+        pin("0.9.0", error="update scripts/build/dependency-versions for library 1.")
 
     def test_only_tracked_documents_are_installed(self):
         for name in "README.md", "SECURITY.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "LICENSE":
@@ -121,7 +123,7 @@ class Scripts(unittest.TestCase):
         self.shell("git init && git add .")
         self.write("charts/keelson/passwords.yaml", "private")
 
-        self.shell("scripts/install-documents installed")
+        self.shell("scripts/build/install-documents installed")
         self.assertEqual(os.listdir(self.root / "installed/charts/keelson"), ["Chart.yaml"])
 
     def test_merging_architectures(self):
@@ -132,14 +134,14 @@ class Scripts(unittest.TestCase):
             self.write(f"{architecture}/chart.tgz", "chart")
             self.shell(f"cd {architecture} && sha256sum *.* > SHA256SUMS")
 
-        self.shell("scripts/merge-releases all amd64 arm64 && cd all && sha256sum --check SHA256SUMS")
+        self.shell("scripts/release/merge all amd64 arm64 && cd all && sha256sum --check SHA256SUMS")
         self.assertEqual((self.root / "all/SHA256SUMS").read_text().split()[1::2], ["amd64.deb", "arm64.deb", "chart.tgz", "keelson.yaml"])
         manifest = (self.root / "all/keelson.yaml").read_text()
         for line in ("platforms:", "arch: amd64", "arch: arm64"):
             self.assertEqual(manifest.count(line), 1)
 
         self.write("arm64/arm64.deb", "damaged")
-        self.shell("scripts/merge-releases damaged amd64 arm64", error="did NOT match")
+        self.shell("scripts/release/merge damaged amd64 arm64", error="did NOT match")
 
 
 if __name__ == "__main__":

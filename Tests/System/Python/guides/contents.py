@@ -44,7 +44,7 @@ class Contents(unittest.TestCase):
 
     def test_generated_pages(self):
         check = [] if os.environ.get("KEELSON_REWRITE") == "1" else ["--check"]
-        result = run(sys.executable, CHECKOUT / "scripts/generate-reference", PROGRAMS, *check)
+        result = run(sys.executable, CHECKOUT / "scripts/generate/reference-pages", PROGRAMS, *check)
         self.assertEqual(result.returncode, 0, f"{result.stderr}KEELSON_REWRITE=1 writes the pages anew")
 
 

@@ -9,7 +9,7 @@ class Readme(guide.Guide):
     page = "../README.md"
     setup = """
         ln -s "$CHECKOUT/examples" examples
-        "$CHECKOUT/scripts/run-with-samples" /usr/local/bin "$PWD/data" > /run/samples.log 2>&1 &
+        "$CHECKOUT/scripts/build/run-with-samples" /usr/local/bin "$PWD/data" > /run/samples.log 2>&1 &
         eventually grep 'Press Ctrl-C' /run/samples.log
         eval "$(grep '^ *export ' /run/samples.log)"
         """

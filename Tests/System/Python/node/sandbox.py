@@ -91,7 +91,7 @@ def _supervise(owners: list[int]) -> int:
         folder = Path(name)
         environment = _environment(folder)
         if missing := [program for program in REQUIRED if not shutil.which(program, path=environment["PATH"])]:
-            sys.exit(f"{', '.join(missing)} not found: run scripts/install-host-packages --tests")
+            sys.exit(f"{', '.join(missing)} not found: run scripts/build/install-host-packages --tests")
         for part in ("home", "tmp", "work", "lib", "log", "etc", "overlay"):
             (folder / part).mkdir()
 

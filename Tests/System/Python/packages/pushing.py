@@ -66,7 +66,7 @@ class Pushing(unittest.TestCase):
         return release
 
     def test_one_image_for_both_architectures_and_the_charts(self):
-        push = [CHECKOUT / "scripts/push-release", self.make_release()]
+        push = [CHECKOUT / "scripts/release/push", self.make_release()]
         self.assertRaisesRegex(CommandError, "does not use the image", run, *push, f"{HOST}/other")
         self.assertEqual(json.loads(self.get("_catalog"))["repositories"], [])
 

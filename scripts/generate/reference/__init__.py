@@ -1,0 +1,1 @@
+"""The pages of scripts/generate/reference-pages. A page is a list of Markdown blocks."""

@@ -1,1 +1,0 @@
-"""The pages of scripts/generate-reference. A page is a list of Markdown blocks."""
