@@ -11,7 +11,9 @@ extension Output {
 
 extension Failure {
   @_disfavoredOverload
-  init(_ status: ExitStatus, _ message: ByteString) { self.init(status, String(message)) }
+  init(_ status: ExitStatus, _ message: ByteString, cause: (any Error)? = nil) {
+    self.init(status, String(message), cause: cause)
+  }
 }
 
 extension TerminalText {
