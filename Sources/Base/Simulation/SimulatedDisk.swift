@@ -20,6 +20,7 @@ public final class SimulatedDisk: SimulatedFileSystem {
     var capacity = Int.max
     var isReadOnly = false
     var skipsSyncs = false
+    var beforeNextCall: (@Sendable () -> Void)?
   }
 
   /// The unit of atomic writes.
@@ -73,6 +74,12 @@ public final class SimulatedDisk: SimulatedFileSystem {
 
   /// Makes file syncs succeed without effect, a bug that every checker must detect.
   public func setSkipsSyncs(_ skipsSyncs: Bool) { state.withLock { $0.skipsSyncs = skipsSyncs } }
+
+  /// Runs `body` once, when the next call reaches the disk. It stands for another thread's work
+  /// while the caller waits, and must not use the disk.
+  package func beforeNextCall(_ body: @escaping @Sendable () -> Void) {
+    state.withLock { $0.beforeNextCall = body }
+  }
 
   /// Flips a bit of a file at rest.
   public func flip(bit: Int, at offset: Int, of path: String) {
@@ -339,6 +346,7 @@ public final class SimulatedDisk: SimulatedFileSystem {
   private static func count(
     _ state: inout State, _ attempt: FileAttempt, creates: Bool = false
   ) throws(FileError) {
+    state.beforeNextCall.take()?()
     if let fault = state.fault, state.calls < fault.call, !creates, !fault.counts(attempt) {
       return
     }

@@ -56,7 +56,7 @@ public final class Member: Sendable {
     try Member(MemberOpener(configuration))
   }
 
-  init(_ opening: MemberOpener) throws(MemberError) {
+  private init(_ opening: sending MemberOpener) throws(MemberError) {
     let shared = opening.shared
     let clock = opening.clock
     self.shared = shared
@@ -78,15 +78,16 @@ public final class Member: Sendable {
     self.readers = readers
     shared.readers.withLock { $0 = readers }
     try opening.connect()
-    let replica = ReplicaThread(
+    var loop = ReplicaLoop(
       replica: opening.replica, shared: shared, clock: clock, directory: opening.directory,
       logSyncs: logSyncs)
-    try replica.start()
+    try loop.start()
+    let replica = ReplicaThread(loop)
     shared.noteAttributes()
     shared.reportQuotaAlarm(wasRaised: false)
     let periodicTasks = PeriodicTasks(shared: shared, clock: clock, upgrades: upgrades)
     let engine = EngineThread(
-      shared: shared, budgets: opening.budgets, clock: clock, periodic: { periodicTasks.tick($0) }
+      shared: shared, budgets: budgets, clock: clock, periodic: { periodicTasks.tick($0) }
     ) { revision in
       Self.submit(
         .store(.compact(revision)), by: .member, at: clock.now(), within: .seconds(60), to: shared

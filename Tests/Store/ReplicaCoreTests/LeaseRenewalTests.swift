@@ -2,6 +2,8 @@ import KeelsonEnvironment
 import KeelsonMVCC
 import KeelsonPrimitives
 import KeelsonRaft
+import KeelsonSimulation
+import Synchronization
 import Testing
 
 @testable import KeelsonReplicaCore
@@ -45,16 +47,14 @@ struct LeaseRenewalTests {
     let leader = try begin(group, seconds: 400)
     group.sleep(seconds: 301)
     // An event loop renews while the replica waits for its disk.
-    var atOnce: [SharedLessor.Renewal] = []
-    group.beforeSync = { machine in
-      if machine === leader, let leases = machine.replica?.leases {
-        atOnce.append(leases.renewDirectly(lease, now: group.now))
-      }
+    let leases = try #require(leader.replica?.leases)
+    let atOnce = Mutex<SharedLessor.Renewal?>(nil)
+    leader.disk.beforeNextCall { [lease, now = group.now] in
+      atOnce.withLock { $0 = leases.renewDirectly(lease, now: now) }
     }
     group.loses = { if case .append = $0.content { true } else { false } }
     group.step(leader, .timer(group.now))
-    group.beforeSync = { _ in }
-    #expect(atOnce == [.needsReplica])
+    #expect(atOnce.withLock { $0 } == .needsReplica)
     // A majority confirms the leader before it has the checkpoint.
     let id = group.request(at: leader) { .renewLease($0, lease) }
     group.loses = { _ in false }

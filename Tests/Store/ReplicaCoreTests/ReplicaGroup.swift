@@ -43,8 +43,6 @@ final class ReplicaGroup {
   var mail: [Message] = []
   /// Whether a message is lost.
   var loses: (Message) -> Bool = { _ in false }
-  /// Called when a replica is about to wait for its disk.
-  var beforeSync: (Machine) -> Void = { _ in }
   /// Configures the replicas that start from now on.
   var configure: (inout ReplicaConfiguration) -> Void = { _ in }
   private(set) var now = MonotonicTime(nanoseconds: 1_000_000_000)
@@ -105,7 +103,6 @@ final class ReplicaGroup {
     configure(&configuration)
     let replica = try Replica(
       configuration: configuration, log: log, store: store, engine: machine.engine)
-    replica.beforeSync = { [unowned self, unowned machine] _ in beforeSync(machine) }
     machine.replica = replica
     step(machine, .start(now))
   }
@@ -122,8 +119,7 @@ final class ReplicaGroup {
 
   func step(_ machine: Machine, _ event: ReplicaEvent) {
     guard let replica = machine.replica, machine.end == nil else { return }
-    // `beforeSync` is called only where effects wait for the disk.
-    var effects = [ReplicaEffect.writeToEngine]
+    var effects: [ReplicaEffect] = []
     replica.wallTime = wallTime
     replica.step(event, into: &effects)
     writeLog(of: machine, replica, into: &effects)
@@ -149,7 +145,6 @@ final class ReplicaGroup {
   ) {
     while true {
       if let work = replica.beginLogWrite(into: &effects) {
-        beforeSync(machine)
         machine.write = (work, 0)
       }
       guard let write = machine.write, write.ticks >= machine.syncTicks else { return }

@@ -47,7 +47,6 @@ extension Replica {
 
     // A sole voter has nothing else to wait for. A leader's own removal must be synced before it is sent.
     guard node.isAlone || mayBeRemovingItself else { return }
-    if !effects.isEmpty, !mayBeRemovingItself { beforeSync?(&effects) }
     if let synced = syncLog(into: &effects) {
       stepNode(.persisted(synced), into: &effects)
     }

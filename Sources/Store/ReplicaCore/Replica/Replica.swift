@@ -63,11 +63,6 @@ public final class Replica {
   /// The number of leases that have expired on this member.
   public internal(set) var expiredLeases: UInt64 = 0
 
-  /// Called before a sole voter syncs its log within a step, with the step's effects so far. None of them depends on
-  /// the pending write, so the owner may execute and remove a prefix of them. If nil, all effects are returned at the
-  /// end of the step.
-  public var beforeSync: ((inout [ReplicaEffect]) -> Void)?
-
   let log: WriteAheadLog
   var logQueue = LogQueue()
   /// The last `persist` effect that the log's current write completes.

@@ -8,12 +8,12 @@ internal import Synchronization
 ///
 /// One successful linearizable read proves that there is a leader, and that all entries committed before the start are
 /// applied.
-extension ReplicaThread {
+extension ReplicaLoop {
   /// The interval between log lines about the wait.
   private static let reportInterval = Duration.seconds(5)
 
   /// Publishes the member's initial state.
-  func beginJoining(_ now: MonotonicTime) {
+  mutating func beginJoining(_ now: MonotonicTime) {
     // Do not serve data that peers have yet to confirm or to send.
     let hasData =
       !replica.isRecovering && !replica.isInitialMember && !replica.cluster.members.isEmpty
@@ -25,7 +25,7 @@ extension ReplicaThread {
   }
 
   /// Starts a linearizable read to test whether the member has joined, and periodically logs what it waits for.
-  func continueJoining(_ now: MonotonicTime) {
+  mutating func continueJoining(_ now: MonotonicTime) {
     if shared.hasJoined.load(ordering: .relaxed) { return }
     noteAdmission()
     // A restored member without peers gets no offers that would tell it the time.

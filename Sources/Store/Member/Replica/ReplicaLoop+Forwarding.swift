@@ -5,7 +5,7 @@ internal import KeelsonReplicaCore
 internal import Synchronization
 
 /// Forwards the requests of a follower's clients to the leader.
-extension ReplicaThread {
+extension ReplicaLoop {
   func forward(_ proposals: [ForwardedProposal], to leader: MemberID) {
     var batch: [ForwardedProposal] = []
     var bytes = 0
@@ -53,7 +53,7 @@ extension ReplicaThread {
   }
 
   /// Forwards a lease request, because only the leader tracks lease expiry.
-  func forwardLeaseRequest(_ leader: MemberID, _ submission: Submission) {
+  mutating func forwardLeaseRequest(_ leader: MemberID, _ submission: Submission) {
     guard let messenger = shared.peers, leader != .none else { return park(submission) }
     let (method, payload): (PeerMethod, Bytes)
     switch submission.kind {

@@ -12,9 +12,9 @@ struct UnloggedProposals {
 }
 
 /// Starting the log's writes, and reporting them to the replica.
-extension ReplicaThread {
-  /// Returns the log's next write, which the caller must run without holding `iterationLock`.
-  func beginLogWrite() -> LogWrite? {
+extension ReplicaLoop {
+  /// Returns the log's next write, which the caller must run outside of the lock.
+  mutating func beginLogWrite() -> LogWrite? {
     guard replica.needsLogWrite else { return nil }
     let write = replica.beginLogWrite(into: &effects)
     unlogged.countInWrite = unlogged.slots.count
@@ -23,14 +23,14 @@ extension ReplicaThread {
   }
 
   /// Passes a completed write to the replica. Its effects are executed with the rest of the iteration.
-  func finishLogWrite(_ now: MonotonicTime) {
+  mutating func finishLogWrite(_ now: MonotonicTime) {
     guard replica.isLogWriteDone else { return }
     noteLogged(first: unlogged.countInWrite)
     replica.step(.logWritten(now), into: &effects)
   }
 
   /// Remembers the proposals that this iteration has appended, and that now wait for a quorum.
-  func noteProposals() {
+  mutating func noteProposals() {
     for case .propose(let proposal) in requests where replica.role == .leader {
       let slot = Int(proposal.id.rawValue)
       if waiting[slot] != nil { unlogged.slots.append(slot) }
@@ -38,7 +38,7 @@ extension ReplicaThread {
     if replica.stableIndex == replica.lastIndex { noteLogged(first: unlogged.slots.count) }
   }
 
-  private func noteLogged(first count: Int) {
+  private mutating func noteLogged(first count: Int) {
     let end = logSyncs.lastEnd
     for slot in unlogged.slots.prefix(count) {
       // A quorum may have been faster, so that the slot is free or has a later request.
@@ -57,7 +57,7 @@ extension ReplicaThread {
   }
 
   /// Completes the requests to remove the log's spare files, once the files are gone.
-  func completeSpareRemovals() {
+  mutating func completeSpareRemovals() {
     guard !spareRemovals.isEmpty, !replica.isRemovingSpareLogFiles else { return }
     for completion in exchange(&spareRemovals, with: []) { completion() }
   }

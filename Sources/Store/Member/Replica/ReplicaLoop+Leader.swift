@@ -4,13 +4,14 @@ internal import KeelsonRaft
 internal import KeelsonReplicaCore
 internal import Synchronization
 
-extension ReplicaThread {
+extension ReplicaLoop {
   /// Logs the loss or the change of the leader.
-  func reportLeader(_ now: MonotonicTime) {
+  mutating func reportLeader(_ now: MonotonicTime) {
     if let debugLog = shared.configuration.debugLog { logChanges(to: debugLog) }
 
+    let hasMajority = reachesMajority
     let change = leaderWatch.look(
-      replica.leader, hasMajority: reachesMajority, lastEntry: replica.lastDurableEntry, at: now)
+      replica.leader, hasMajority: hasMajority, lastEntry: replica.lastDurableEntry, at: now)
     guard let change, !isRemoved, !shared.isStopping.load(ordering: .relaxed) else { return }
     shared.configuration.log(notice(of: change))
   }
@@ -63,9 +64,9 @@ extension ReplicaThread {
 
 // MARK: Debug lines
 
-extension ReplicaThread {
+extension ReplicaLoop {
   /// Logs the messages of elections in a batch that was received or sent, if the log level is `debug`.
-  func logElection(_ messages: [Message]) {
+  mutating func logElection(_ messages: [Message]) {
     guard let debugLog = shared.configuration.debugLog else { return }
     // A role may last less than a tick.
     logChanges(to: debugLog)
@@ -82,7 +83,7 @@ extension ReplicaThread {
   }
 
   /// Logs the role, the term, the leader and the members, if they have changed.
-  private func logChanges(to debugLog: DebugLog) {
+  private mutating func logChanges(to debugLog: DebugLog) {
     let role: [MemberNotice.Detail] = [
       .init("role", replica.role.name), .init("term", "\(replica.term)"),
       .init("leader", replica.leader == .none ? "none" : "\(replica.leader)"),

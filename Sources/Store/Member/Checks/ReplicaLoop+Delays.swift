@@ -3,7 +3,7 @@ internal import KeelsonRaft
 internal import KeelsonReplicaCore
 internal import Synchronization
 
-extension ReplicaThread {
+extension ReplicaLoop {
   /// Counts a late heartbeat for each follower if a tick is a whole interval overdue, as etcd does.
   func countLateHeartbeats(_ now: MonotonicTime) {
     guard replica.role == .leader, let nextTick, now - nextTick > shared.configuration.tickInterval

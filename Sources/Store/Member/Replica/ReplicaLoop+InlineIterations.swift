@@ -7,31 +7,28 @@ internal import Synchronization
 ///
 /// A sequential client would pay for two wake-ups per request: the replica thread's, and the event loop's for the
 /// response. So in a single-member cluster with an idle replica, the event loop runs the iteration itself, including
-/// the log sync. `iterationLock` serializes all iterations.
+/// the log sync.
 ///
 /// Linearizable reads need no disk, so the thread that queues them, or receives messages about them, also runs their
 /// iteration. A follower's ReadIndex request then wakes one thread on the leader, and the response one on the follower.
-extension ReplicaThread {
-  /// Runs the replica's loop once on the caller's thread, unless it is already running or that would not be worthwhile.
+extension ReplicaLoop {
+  /// Runs the replica's loop once on the caller's thread, unless that would not be worthwhile.
   /// - Returns: whether the loop ran. If not, the caller must wake the replica thread.
-  func runInlineIteration(_ reason: InlineIterationRunner.Reason) -> Bool {
-    let isDone = iterationLock.withLockIfAvailable { _ in
-      // The member has stopped, and already drained the queue.
-      if isFinished { return true }
-      let now = clock.now()
-      guard canRunInline(reason, at: now) else { return false }
-      _ = runIteration(now)
-      if reason == .submission {
-        singleClient.noteInlineIteration(
-          from: now, to: clock.now(), isCrowded: shared.queue.count > 0)
-      }
-      // Wake the replica thread if its sleep deadline is now too late: a new lease may expire sooner, watches may
-      // have events left to publish, and the log may need a write.
-      let isDueSooner = nextDue.map { due in sleepsUntil.map { due < $0 } ?? true } ?? false
-      if isDueSooner || unpublished != nil || replica.needsLogWrite { shared.queue.signal() }
-      return true
+  mutating func runInlineIteration(_ reason: InlineIterationRunner.Reason) -> Bool {
+    // The member has stopped, and already drained the queue.
+    if isFinished { return true }
+    let now = clock.now()
+    guard canRunInline(reason, at: now) else { return false }
+    _ = runIteration(now)
+    if reason == .submission {
+      singleClient.noteInlineIteration(
+        from: now, to: clock.now(), isCrowded: shared.queue.count > 0)
     }
-    return isDone ?? false
+    // Wake the replica thread if its sleep deadline is now too late: a new lease may expire sooner, watches may
+    // have events left to publish, and the log may need a write.
+    let isDueSooner = nextDue.map { due in sleepsUntil.map { due < $0 } ?? true } ?? false
+    if isDueSooner || unpublished != nil || replica.needsLogWrite { shared.queue.signal() }
+    return true
   }
 
   private func canRunInline(_ reason: InlineIterationRunner.Reason, at now: MonotonicTime) -> Bool {

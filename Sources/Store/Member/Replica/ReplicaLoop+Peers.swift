@@ -7,21 +7,21 @@ internal import KeelsonReplicaCore
 internal import KeelsonStorage
 internal import Synchronization
 
-extension ReplicaThread {
+extension ReplicaLoop {
   // MARK: Ticks and peer events
 
   /// Whether Raft needs clock ticks. Even a member that has lost all its peers needs them until it has become leader.
   private var needsTicks: Bool { replica.hasPeers || replica.role != .leader }
 
   /// Starts Raft's logical clock, if the replica needs ticks.
-  func beginTicks(_ now: MonotonicTime) {
+  mutating func beginTicks(_ now: MonotonicTime) {
     guard nextTick == nil, needsTicks, shared.peers != nil else { return }
     nextTick = now + shared.configuration.tickInterval
   }
 
   /// Advances Raft by one heartbeat interval. Missed ticks are skipped, so that a paused member does not mistake its
   /// own pause for a failed leader.
-  func tick(_ now: MonotonicTime) {
+  mutating func tick(_ now: MonotonicTime) {
     countLateHeartbeats(now)
     let keepsTicking = needsTicks || !parked.isEmpty || removalDeadline != nil
     nextTick = keepsTicking ? now + shared.configuration.tickInterval : nil
@@ -55,7 +55,7 @@ extension ReplicaThread {
   }
 
   /// Tells the watchdog that the replica runs, and whether it can serve.
-  private func reportAvailability() {
+  private mutating func reportAvailability() {
     let hasHung = shared.watchdog.step(.report(trouble, expectsNext: nextTick != nil), shared)
     if hasHung {
       // The watchdog has told the other threads that there is no leader.
@@ -88,7 +88,7 @@ extension ReplicaThread {
     }
   }
 
-  func processPeerEvents(_ now: MonotonicTime) {
+  mutating func processPeerEvents(_ now: MonotonicTime) {
     if !contents.messages.isEmpty {
       replica.step(.messages(contents.messages, now), into: &effects)
       beginTicks(now)
@@ -127,7 +127,9 @@ extension ReplicaThread {
     if replica.canServe, !parked.isEmpty, !contents.messages.isEmpty { admitParked(at: now) }
   }
 
-  private func snapshotArrived(_ incomingSnapshot: IncomingRaftSnapshot, _ now: MonotonicTime) {
+  private mutating func snapshotArrived(
+    _ incomingSnapshot: IncomingRaftSnapshot, _ now: MonotonicTime
+  ) {
     do throws(StorageError) {
       if try incomingSnapshot.offer(to: replica, at: now, into: &effects) {
         self.incomingSnapshot = incomingSnapshot
@@ -142,7 +144,7 @@ extension ReplicaThread {
 
   // MARK: Members
 
-  func clusterChanged(_ cluster: ClusterState) {
+  mutating func clusterChanged(_ cluster: ClusterState) {
     let isCorrupt = cluster.hasAlarm(.corrupt, of: shared.id)
     let before = shared.cluster.withLock { state in
       // A thread that sees the alarm must also see the quarantine.
@@ -198,7 +200,7 @@ extension ReplicaThread {
 
   /// Handles a peer's report that this member was removed. Unless the member finds the removal in its own log, it keeps
   /// running for three election timeouts, because peers that have not seen the removal may need its vote.
-  private func noteRemoval(_ now: MonotonicTime) {
+  private mutating func noteRemoval(_ now: MonotonicTime) {
     if isRemoved { return }
     isRemoved = true
     removalDeadline = now + .milliseconds(3 * shared.configuration.electionTimeoutMilliseconds)
@@ -207,7 +209,7 @@ extension ReplicaThread {
   }
 
   /// Shuts down a removed member. It cannot restart, because its own data records the removal.
-  func retire(isHeard: Bool) {
+  mutating func retire(isHeard: Bool) {
     hasRetired = true
     if !isHeard {
       shared.configuration.log(
@@ -265,7 +267,7 @@ extension ReplicaThread {
 
   /// Handles a conflict between the committed entries of two members. A follower stops serving until its history has
   /// been compared with the others'.
-  func contradicted(by member: MemberID, at index: LogIndex) {
+  mutating func contradicted(by member: MemberID, at index: LogIndex) {
     if contradictions.updateValue(index, forKey: member) != nil { return }
     shared.configuration.log(
       MemberNotice(
@@ -302,7 +304,7 @@ extension ReplicaThread {
   }
 
   /// Installs the received snapshot. The log has already been reset to start after it.
-  func installSnapshot(_ metadata: SnapshotMetadata) {
+  mutating func installSnapshot(_ metadata: SnapshotMetadata) {
     guard let incomingSnapshot = incomingSnapshot.take(), incomingSnapshot.metadata == metadata
     else {
       return shared.fail(
@@ -315,7 +317,6 @@ extension ReplicaThread {
     do {
       let users = replica.access.revision
       (replica, lastName) = try incomingSnapshot.install(replacing: replica)
-      setHook()
       replica.step(.start(clock.now()), into: &effects)
       shared.notifyAccessObserver(.changed(replica.access.revision == users ? .none : .all))
     } catch ReplicaError.notAMember {
