@@ -73,6 +73,11 @@ check_links() {
   done
 }
 
+check_units() {
+  ! grep -qsF "=$prefix/bin/keelsonctl mirror" /etc/systemd/system/multi-user.target.wants/keelson-mirror.service ||
+    fail "the new programs would end the backups of keelson-mirror.service: replace that unit first, as the upgrade guide says"
+}
+
 fetch() {
   curl --fail --silent --show-error --location --proto-redir =https --retry 3 --connect-timeout 30 \
     --output "$work/$1" --url "$url/$1" || fail "cannot download $url/$1"
@@ -127,6 +132,7 @@ main() {
   check_machine
   check_url
   check_links
+  check_units
   if [ -e "$prefix/opt/keelson" ] && [ ! -L "$prefix/bin/keelsonctl" ]; then
     fail "$prefix/opt/keelson is from another installation: move it aside, or give another --prefix"
   fi

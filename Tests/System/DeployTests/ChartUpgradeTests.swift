@@ -22,7 +22,7 @@ struct ChartUpgradeTests {
       let result = try await run(
         try Programs.peer("python/bin/python3"),
         [
-          support + "Python/charts/chart_upgrade.py", cases, support + "Charts/keelson-0.3.0.tgz",
+          support + "Python/charts/chart_upgrade.py", cases, support + "Charts/keelson-0.7.0.tgz",
           Chart.path,
         ],
         environment: [

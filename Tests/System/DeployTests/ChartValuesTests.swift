@@ -90,17 +90,9 @@ struct ChartValuesTests {
       "the peer port asks for no certificate"
     ),
     (#"{"kube": {"nodePort": 32443}}"#, "kube.nodePort needs kube.service.type"),
-    (
-      #"{"cluster": {"state": "existing"}, "tls": {"generate": false}}"#,
-      "cannot look up how the release was installed. Set peer.tls.generate, service.includeKube."
-    ),
     (#"{"restore": {"file": "a.db"}}"#, "restore.file needs restore.existingClaim"),
     (#"{"restore": {"existingClaim": "a"}}"#, "restore.existingClaim needs restore.file"),
     (#"{"restore": {"file": "/a b.db"}}"#, "at '/restore/file': '/a b.db' does not match"),
-    (
-      #"{"replicaCount": 3, "initContainers": [{"args": ["keelsonctl snapshot restore a.db"]}]}"#,
-      "makes each new pod a separate store"
-    ),
     (#"{"kube": {"certSANs": ["a,b"]}}"#, "at '/kube/certSANs/0': 'a,b' does not match"),
     (
       #"{"persistence": {"existingClaim": "a", "selector": {"matchLabels": {"a": "b"}}}}"#,

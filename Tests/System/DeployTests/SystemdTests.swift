@@ -19,15 +19,9 @@ struct SystemdTests {
   func analyze() async throws {
     let folder = try TemporaryDirectory()
     var paths: [String] = []
-    for name in [
-      "keelson.service", "keelson-mirror.service",
-      "keelson-mirror-copy.service", "keelson-etcd-mirror.service",
-    ] {
+    for name in ["keelson.service", "keelson-etcd-mirror.service"] {
       // The programs are not installed where tests run.
       let unit = try Self.text(name)
-        .replacingOccurrences(
-          of: "/usr/local/bin/keelsonctl", with: try Programs.ours("keelsonctl")
-        )
         .replacingOccurrences(of: "/usr/local/bin/keelson", with: try Programs.ours("keelson"))
       paths.append(folder.path + "/" + name)
       try unit.write(toFile: paths.last!, atomically: true, encoding: .utf8)

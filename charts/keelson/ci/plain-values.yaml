@@ -1,4 +1,4 @@
-# What a release from chart 0.3 keeps: no authentication on the etcd and peer ports, and both APIs in one Service.
+# No authentication on the etcd and peer ports, and both APIs in one Service.
 tls:
   generate: false
 peer:

@@ -109,8 +109,4 @@
 {{- fail "restore.file needs restore.existingClaim, or must be an absolute path in one of extraVolumeMounts" -}}
 {{- end -}}
 {{- end -}}
-{{- $init := toJson .Values.initContainers -}}
-{{- if and (gt (int .Values.replicaCount) 1) (regexMatch "snapshot\\W+restore" $init) (not (regexMatch "--initial-cluster[^-]" $init)) -}}
-{{- fail "an init container runs `snapshot restore` without --initial-cluster, which makes each new pod a separate store. Remove it from initContainers; restore.file replaces it" -}}
-{{- end -}}
 {{- end -}}

@@ -19,11 +19,6 @@ data:
     export KEELSONCTL_CERT=/etc/keelson/control/tls.crt KEELSONCTL_KEY=/etc/keelson/control/tls.key
     {{- end }}
     {{- end }}
-    # During an upgrade, pods with the previous image read this script too.
-    if ! keelsonctl pod start --help >/dev/null 2>&1; then
-      echo "start: this image is older than the chart, and can only start a member that has data" >&2
-      exec keelson "$@" --initial-cluster-state=existing
-    fi
     exec keelsonctl pod start "$settings" -- "$@"
   settings: |
     data=/var/lib/keelson/data

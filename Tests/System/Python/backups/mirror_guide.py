@@ -32,7 +32,7 @@ class Guide(MirrorCase):
         self.copy = f"--endpoints=unix://{self.folder}/var/lib/keelson-mirror/copy.sock"
         self.key = f"--key-file={self.folder}/etc/keelson/mirror.key"
         self.replacements = {
-            "/etc/": f"{self.folder}/etc/", "/var/lib/": f"{self.folder}/var/lib/", "/run/keelson-mirror": str(self.folder),
+            "/etc/": f"{self.folder}/etc/", "/var/lib/": f"{self.folder}/var/lib/",
             "/usr/local/bin": str(PROGRAMS), "https://127.0.0.1:2379": self.source_url, ":2481": f":{next(PORTS)}",
             "s3://backups/prod": self.target_url, "-g keelson": ""}
         self.commands = re.findall(r"(?m)^\$ (?!curl)(.*)", GUIDE)
@@ -96,16 +96,6 @@ class Guide(MirrorCase):
     def start_mirror(self) -> None:
         self.mirror = self.start_unit("keelson-etcd-mirror", KEELSON_BACKUP_UPLOAD_INTERVAL="200ms")
         self.archived()
-
-    def run_released_units(self) -> None:
-        """The mirror must continue the copy that these have made."""
-        pki = self.folder / "etc/kubernetes/pki/etcd"
-        units = [self.start_unit("keelson-mirror-copy", KEELSON_BACKUP_UPLOAD_INTERVAL="200ms"), self.start_unit(
-            "keelson-mirror", KEELSONCTL_ENDPOINTS=self.source_url, KEELSONCTL_CACERT=f"{pki}/ca.crt",
-            KEELSONCTL_CERT=f"{pki}/healthcheck-client.crt", KEELSONCTL_KEY=f"{pki}/healthcheck-client.key")]
-        units[1].wait_until(lambda: "up to date" in units[1].log.read_text())
-        for unit in reversed(units):
-            unit.stop()
 
     def identities(self) -> set[tuple[str, str]]:
         lists = [f"{SHOP}/{kind}" for kind in ("secrets", "configmaps", "services", "pods")]
@@ -177,9 +167,7 @@ class Guide(MirrorCase):
         chance = random.Random(1)
         self.recorded = read(self.source)[0] - 1
         self.shell(SETUP)
-        self.run_released_units()
         self.start_mirror()
-        self.assertIn("resuming", self.mirror.log.read_text())
         self.fill()
         self.archived()
         downtimes = [self.interrupt(compacts, chance.uniform(0, 0.01)) for compacts in [False, True] * ROUNDS]

@@ -1,6 +1,6 @@
 """Installs and upgrades Keelson's chart. Only a real upgrade can look up the release and reuse its values.
 
-Usage: KUBECONFIG=FILE chart_upgrade.py [CLASS] OLD-CHART CHART, where OLD-CHART is chart 0.3.0.
+Usage: KUBECONFIG=FILE chart_upgrade.py [CLASS] OLD-CHART CHART, where OLD-CHART is the last release's.
 """
 
 import sys
@@ -40,16 +40,11 @@ class Upgrades(unittest.TestCase):
 
     def interface(self) -> dict[str, Any]:
         """Returns the settings that clients and members rely on until they restart, and the immutable fields."""
-        changing = ("--auto-compaction-", "--kube-cert-sans=")
         return {
-            "flags": {flag for flag in self.flags() if not flag.startswith(changing)},
+            "flags": self.flags() - {"--allow-unauthenticated-etcd"},
             "set": {key: value for key, value in self.stateful_set().items() if key != "template"},
             "services": [self.service("keelson"), self.service("keelson-headless")],
         }
-
-    def kube_names(self) -> set[str]:
-        (flag,) = (flag for flag in self.flags() if flag.startswith("--kube-cert-sans="))
-        return set(flag.split("=")[1].split(","))
 
 
 class Essentials(Upgrades):
@@ -74,34 +69,45 @@ class Essentials(Upgrades):
 
 
 class Others(Upgrades):
-    def test_old_release_keeps_its_ports(self) -> None:
-        for reuse, count, node_port in ((False, 1, 30001), (True, 3, 30002)):
+    def test_old_release_keeps_its_certificates(self) -> None:
+        for reuse in (False, True):
             with self.subTest(reuse=reuse):
-                values = {"replicaCount": count, "service": {"type": "NodePort"}, "kube": {"nodePort": node_port}}
-                self.install(f"old-{count}", old_chart, values)
-                before, names = self.interface(), self.kube_names()
+                self.install(f"default-{reuse}".lower(), old_chart, {"replicaCount": 3})
+                before = self.interface(), self.certificates()
+                self.upgrade({"replicaCount": 3}, reuse)
+                self.assertEqual((self.interface(), self.certificates()), before)
+
+                # GitOps tools go back by an upgrade to the older chart.
+                helm("upgrade", "keelson", old_chart, "-n", self.namespace, "--reset-values", values={"replicaCount": 3})
+                self.assertEqual((self.interface(), self.certificates()), before)
+
+    def test_old_release_keeps_its_ports(self) -> None:
+        for reuse, count in ((False, 1), (True, 3)):
+            with self.subTest(reuse=reuse):
+                values: dict[str, Any] = {"replicaCount": count}
+                plain = {"tls": {"generate": False}, "peer": {"tls": {"generate": False}}, "service": {"includeKube": True}}
+                self.install(f"old-{count}", old_chart, values | plain)
+                before = self.interface()
                 with self.assertRaisesRegex(HelmError, "the etcd port asks for no certificate"):
-                    self.upgrade({} if reuse else values, reuse)
-                self.assertEqual(self.kube_names(), names)
+                    self.upgrade(values, reuse)
 
-                allowed = {"allowUnauthenticatedEtcd": True}
-                values |= allowed
+                values["allowUnauthenticatedEtcd"] = True
                 for _ in range(2):
-                    self.upgrade(allowed if reuse else values, reuse)
+                    self.upgrade(values, reuse)
                     self.assertEqual(self.interface(), before)
-                    self.assertLess(names, self.kube_names())
                     self.assertEqual(self.certificates(), {})
-                    # Helm does not distinguish a reused default from a value that the user has set.
-                    self.assertEqual("--auto-compaction-retention=0" in self.flags(), reuse)
-                self.assertEqual(self.service("keelson-kube")["type"], "ClusterIP")
 
-                closed = {"tls": {"generate": True}, "config": {"autoCompactionRetention": ""}}
-                self.upgrade(closed, reuse=True)
-                self.assertFalse([flag for flag in self.flags() if "compaction" in flag])
+                self.upgrade({"tls": {"generate": True}}, reuse=True)
                 # The port stays closed when the value is dropped, and members keep their URLs.
                 self.upgrade(values, reuse=False)
                 self.assertIn("--client-cert-auth", self.flags())
                 self.assertEqual("--listen-peer-urls=http://0.0.0.0:2380" in self.flags(), count == 3)
+
+    def test_release_without_a_record_is_refused(self) -> None:
+        self.install("unrecorded", old_chart, {})
+        core.patch_namespaced_service("keelson-headless", self.namespace, {"metadata": {"annotations": {"keelson.dev/defaults": None}}})
+        with self.assertRaisesRegex(HelmError, "Upgrade it to chart 0.7.0 first"):
+            self.upgrade({}, reuse=True)
 
     def test_release_keeps_its_encryption_key(self) -> None:
         values = {"kube": {"encryption": {"enabled": True}}}

@@ -18,7 +18,7 @@ from node import Node
 from processes import CHECKOUT, CommandError, kubectl, log_tails, note, run, until, write
 from release import BUILD_COMMAND, CHART, RECIPES, VALUES, Release
 
-RELEASED = CHECKOUT / "Tests/System/Charts"
+RELEASED = CHECKOUT / "Tests/System/Charts/keelson-0.7.0.tgz"
 
 
 def setUpModule() -> None:
@@ -83,7 +83,7 @@ class Essentials(Release):
         return Load(self.host("keelson-kube") + ":6443", "/api/v1/namespaces/default/configmaps", body, *files)
 
     def test_upgrade_restore_and_lost_volumes(self) -> None:
-        self.install("replicaCount=3", RELEASED / "keelson-0.4.0.tgz")
+        self.install("replicaCount=3", RELEASED)
         self.control(0, "put", "kept", "yes")
         self.upgrade("replicaCount=3")
         self.expect_store(3)
@@ -152,9 +152,9 @@ class Others(Release):
             self.kubectl("apply", "--filename=-", stdin=self.helm("template", chart, "--skip-tests", "--values=values.json", values))
 
         kubectl("create", "namespace", self.namespace)
-        apply(RELEASED / "keelson-0.4.0.tgz")
+        apply(RELEASED)
         self.settle(3)
-        # First the cluster is older than the record, and then it is the one that the record has permitted.
+        # First the record is the last release's, and then it is one that this chart has made.
         for _ in range(2):
             apply(CHART)
             self.expect_store(3, kept="")
@@ -198,7 +198,7 @@ class Others(Release):
         self.helm("test")
 
     def test_member_without_a_peer_port_gets_others(self) -> None:
-        self.install("replicaCount=1", RELEASED / "keelson-0.3.0.tgz")
+        self.install("replicaCount=1,tls.generate=false,peer.tls.generate=false", RELEASED)
         self.control(0, "put", "kept", "yes")
         self.upgrade("allowUnauthenticatedEtcd=true")
         self.recipe("Adding members", 1)

@@ -157,6 +157,17 @@ class Upgrade(Case):
         self.root.bash("systemctl stop client && dpkg --configure keelson")
         self.check_serves(PACKAGE)
 
+    def test_old_mirror_units_keep_the_old_release(self):
+        self.start()
+        self.root.bash("systemctl enable keelson-mirror")
+        with self.assertRaisesRegex(CommandError, "enable --now keelson-etcd-mirror"):
+            self.install(PACKAGE)
+        self.check_serves(self.previous)
+
+        self.root.bash("systemctl disable --now keelson-mirror keelson-mirror-copy")
+        self.install(PACKAGE)
+        self.check_serves(PACKAGE)
+
     def test_client_of_the_default_port_keeps_the_old_member(self):
         self.settings.write_text("KEELSON_LISTEN_KUBE_URLS=https://127.0.0.1:6443\n")
         self.start()
