@@ -840,7 +840,7 @@ let package = Package(
     tests("Adapters/S3", ["Archive", "HTTPTransport", "Primitives", "S3", "URLs"]),
     tests(
       "Servers/JobObjects", ["JobObjects", "Jobs", "Archive", "Documents", "Member", "Primitives"]),
-    tests("System/Example", ["ProcessHarness"], exclude: ["Released"]),
+    tests("System/Example", ["ProcessHarness"]),
     tests(
       "System/Crash",
       ["EtcdProtocol", "HTTPTransport", "Primitives", "ProcessHarness", protobuf]),

@@ -20,32 +20,6 @@ enum Documents {
     else { throw HarnessError("\(path) has no block under \(heading)") }
     return String(text[open.range.upperBound..<close.lowerBound]) + "\n"
   }
-
-  /// The commands of a console block, each with the output that follows.
-  static func session(_ block: String) -> [(command: String, output: [String])] {
-    var steps: [(String, [String])] = []
-    for line in block.split(separator: "\n", omittingEmptySubsequences: false).map(String.init) {
-      if line.hasPrefix("$ ") {
-        steps.append((String(line.dropFirst(2)), []))
-      } else if !steps.isEmpty {
-        steps[steps.count - 1].1.append(line)
-      }
-    }
-    return steps.map { step in
-      (step.0, Array(step.1.reversed().drop { $0.isEmpty }.reversed()))
-    }
-  }
-
-  /// Returns whether the lines match those in a document, where `…` stands for any number of lines.
-  static func matches(_ shown: some Collection<String>, _ got: some Collection<String>) -> Bool {
-    guard let first = shown.first else { return got.isEmpty }
-    let rest = shown.dropFirst()
-    if first == "…" {
-      return got.indices.contains { matches(rest, got[$0...]) } || matches(rest, got.suffix(0))
-    }
-    guard let line = got.first, line == first else { return false }
-    return matches(rest, got.dropFirst())
-  }
 }
 
 /// Returns a search path with our programs and the third-party ones, in lookup order.

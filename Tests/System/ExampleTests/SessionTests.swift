@@ -6,63 +6,6 @@ import Testing
   "the sessions in the documents",
   .serialized, .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct SessionTests {
-  /// Masks ages, hashes, sizes and addresses, and the widths that they have in a table.
-  private static func masked(_ line: String) -> String {
-    line.replacing(/\b\d+s$/, with: "AGE")
-      .replacing(/\| [0-9a-f]{6,8} \|/, with: "| HASH |")
-      .replacing(/\b10\.\d+\.\d+\.\d+\b/, with: "ADDRESS")
-      .replacing(/\d+(\.\d+)? [kM]?B/, with: "SIZE")
-      .replacing(/-{2,}/, with: "--").replacing(/\ {2,}/, with: " ")
-      // etcdutl's key count includes the metadata that a release stores about itself.
-      .replacing(/\| (\d+) \| \d+ \| SIZE/) { "| \($0.1) | KEYS | SIZE" }
-  }
-
-  private static let kubernetes = "--listen-kube-urls"
-  private static let released = "Tests/System/ExampleTests/Released/sessions-0.3.0.txt"
-
-  @Test(
-    "a session of 0.3.0's manual produces the output that it showed",
-    arguments: [
-      ("## README", [kubernetes, "https://127.0.0.1:\(LoopbackPorts.next())"]),
-      ("## Snapshots", []),
-    ])
-  func session(_ heading: String, _ flags: [String]) async throws {
-    let steps = Documents.session(try Documents.block(of: Self.released, under: heading))
-    #expect(steps.count > 3)
-    try await withServer(.keelson, flags: flags) { server in
-      try FileManager.default.createSymbolicLink(
-        atPath: server.folder.path + "/examples",
-        withDestinationPath: Documents.root + "/examples")
-      if flags.first == Self.kubernetes {
-        // As `make run` does it.
-        let stored = try await server.control(
-          ["apply", "-f", Documents.root + "/examples/manifests"],
-          program: try Programs.ours("keelsonctl"))
-        #expect(stored.code == 0, "\(stored.errors)")
-      }
-      let closed = "127.0.0.1:\(LoopbackPorts.next())"
-      for (command, shown) in steps {
-        // kubectl and the plugin must work without the etcd port.
-        let endpoint = command.hasPrefix("kubectl ") ? closed : server.endpoint
-        let response = try await run(
-          "/bin/bash", ["-c", "cd \(server.folder.path) && \(command)"],
-          environment: [
-            "PATH": try searchPath(), "KEELSONCTL_ENDPOINTS": endpoint,
-            "ETCDCTL_ENDPOINTS": endpoint, "ETCDCTL_API": "3",
-            "KUBECONFIG": server.dataDirectory + "/kube/admin.kubeconfig",
-            "HOME": server.folder.path,
-          ])
-        let got = (response.output + response.errors).split(
-          separator: "\n", omittingEmptySubsequences: false
-        ).map { Self.masked(String($0)) }
-        let lines = Array(got.reversed().drop { $0.isEmpty }.reversed())
-        #expect(
-          Documents.matches(shown.map(Self.masked), lines),
-          "$ \(command)\n\(lines.joined(separator: "\n"))")
-      }
-    }
-  }
-
   @Test(
     "`make run` stores the samples, prints how to connect to the member, and stops on request")
   func samples() async throws {

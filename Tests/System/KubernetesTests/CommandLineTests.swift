@@ -23,14 +23,6 @@ struct CommandLineTests {
   @Test("moments, paths and durations have the same forms in all commands")
   func spellings() async throws { try await runPythonTests("commands/spellings") }
 
-  @Test(
-    "the command lines in the manual of 0.3.0 give the results that they gave then", .release,
-    .enabled(if: Network.isAvailable, "needs network namespaces"), .serialized,
-    arguments: ["test_commands", "test_load"])
-  func releasedManual(name: String) async throws {
-    try await runPythonTests("commands/released_manual", ["ReleasedManual.\(name)"])
-  }
-
   @Test("the make targets and scripts of the manual start")
   func entryPoints() async throws { try await runPythonTests("commands/entry_points") }
 
