@@ -96,7 +96,7 @@ struct PodStartTests {
       size: 2, serverFlags: ["--initial-cluster-token=t"], environment: ["ETCD_WAL_DIR": "/log"])
     #expect(
       words == [
-        "backup", "restore", "--target=s3://b?region=r", "--to-revision=7",
+        "backup", "restore", "--backup-target=s3://b?region=r", "--revision=7",
         "--data-dir=/volume/data", "--name=k-1", "--initial-advertise-peer-urls=https://k-1:2380",
         "--initial-cluster=k-0=https://k-0:2380,k-1=https://k-1:2380", "--initial-cluster-token=t",
         "--wal-dir=/log",

@@ -10,7 +10,7 @@ import Testing
 )
 struct AccidentTests {
   private let folder: TemporaryDirectory
-  private var flags: [String] { ["--target", "file://" + folder.path] }
+  private var flags: [String] { ["--backup-target", "file://" + folder.path] }
 
   init() throws { folder = try TemporaryDirectory() }
 
@@ -78,7 +78,8 @@ struct AccidentTests {
     let storage = try await ObjectStorage()
     let cluster = try await ArchivingCluster.started(target: storage.target())
     let (copy, source) = (
-      try ArchivingCluster(), ["backup", "restore", "--target", storage.target(throughProxy: true)]
+      try ArchivingCluster(),
+      ["backup", "restore", "--backup-target", storage.target(throughProxy: true)]
     )
     try await cluster.archive("step", "kept")
     try await storage.inject("hang-data")
@@ -102,7 +103,7 @@ struct AccidentTests {
       let start = try await run(try Programs.ours("keelson"), copy.identity(0) + urls)
       #expect(start.code != 0 && start.errors.contains("has not finished: repeat it"), "\(start)")
     }
-    try await copy.restore(["--target", storage.target()])
+    try await copy.restore(["--backup-target", storage.target()])
     #expect(try await copy.value("step") == "kept")
   }
 }

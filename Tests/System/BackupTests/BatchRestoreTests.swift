@@ -32,7 +32,7 @@ struct BatchRestoreTests {
 
     let restored = try ArchivingCluster()
     defer { restored.killAll() }
-    try await restored.restore(["--target", url])
+    try await restored.restore(["--backup-target", url])
     let records = try await restored.client.range(request, timeout: .after(.seconds(60))).records
     #expect(Set(records.map(\.modRevision)).count == count)
     withExtendedLifetime(target) {}

@@ -19,7 +19,7 @@ struct JobObjectTests {
   @Test("show and steer backups and drills, across a leader change and a restore", .testHooks)
   func backups() async throws {
     let folder = try TemporaryDirectory()
-    let flags = ["--target", "file://\(folder.path)"]
+    let flags = ["--backup-target", "file://\(folder.path)"]
     // Each new leader checks the target, so a busy machine must not cause an election.
     let cluster = try await ArchivingCluster.started(
       3, kubernetes: true, target: flags[1], flags: ["--election-timeout=4000"], checksOnce: true)

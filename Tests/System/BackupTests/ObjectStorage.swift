@@ -79,7 +79,7 @@ final class ObjectStorage: Sendable {
   }
 
   /// The flags of `keelsonctl` for the target.
-  var flags: [String] { ["--target", target(), "--key-file", keyFile] }
+  var flags: [String] { ["--backup-target", target(), "--backup-key-file", keyFile] }
 
   /// Puts a new key in front, which makes the leader take a full backup.
   func addKey() throws {

@@ -143,12 +143,12 @@ struct PointInTimeTests {
     for _ in 0..<20 {
       let revision = Int64.random(in: 2...newest.revision, using: &random)
       #expect(
-        try await restored(storage.flags + ["--to-revision", "\(revision)"])
+        try await restored(storage.flags + ["--revision", "\(revision)"])
           == byRevision[revision]?.contents, replay)
     }
     for (time, contents) in byTime {
       let text = time.ISO8601Format(.init(includingFractionalSeconds: true))
-      #expect(try await restored(storage.flags + ["--to-time", text]) == contents, replay)
+      #expect(try await restored(storage.flags + ["--at", text]) == contents, replay)
     }
 
     try await cluster.restore(storage.flags)
@@ -169,7 +169,7 @@ struct PointInTimeTests {
     let revision = try await cluster.archive("greeting", "hello")
     try await cluster.archive("greeting", "later")
     let file = cluster.folder.path + "/export.db"
-    try await control(["backup", "export", file, "--to-revision", "\(revision)"] + storage.flags)
+    try await control(["backup", "export", file, "--revision", "\(revision)"] + storage.flags)
     let etcd = try ServerProcess(.etcd)
     let restore = try await run(
       try Programs.peer("bin/etcdutl"),

@@ -23,9 +23,10 @@ struct ReleasedArchiveTests {
   func restore(revision: Int, value: String) async throws {
     defer { cluster.killAll() }
     let source = [
-      "--target", "file://\(folder)/target", "--key-file", folder + "/key", "--allow-unencrypted",
+      "--backup-target", "file://\(folder)/target", "--backup-key-file", folder + "/key",
+      "--allow-unencrypted",
     ]
-    try await cluster.restore(source + ["--to-revision", "\(revision)"])
+    try await cluster.restore(source + ["--revision", "\(revision)"])
     #expect(try await cluster.value("greeting") == value)
     #expect(try await cluster.client.user("ann").roles == ["readers"])
     #expect(try await cluster.client.leases().leases.count == 1)
@@ -41,7 +42,8 @@ struct ReleasedArchiveTests {
     cluster.killAll()
     try FileManager.default.removeItem(atPath: cluster.dataDirectory())
     try await cluster.restore([
-      "--target", "file://\(folder)/target", "--key-file", folder + "/key", "--to-revision", "6",
+      "--backup-target", "file://\(folder)/target", "--backup-key-file", folder + "/key",
+      "--revision", "6",
     ])
     defer { cluster.killAll() }
     #expect(try await cluster.value("greeting") == "late")

@@ -98,7 +98,7 @@ struct RunbookTests {
       each has_shop
 
       revision=$(on m2 keelsonctl endpoint status -w fields | sed -n 's/^"Revision" : //p')
-      is_archived() { on m2 keelsonctl backup export --to-revision $revision state.db 2> /dev/null; }
+      is_archived() { on m2 keelsonctl backup export --revision $revision state.db 2> /dev/null; }
       for _ in $(seq 600); do if is_archived; then break; fi; sleep 0.1; done
       each lost1
       rm -r m1/etc m1/var m2/var/lib/keelson/*

@@ -14,7 +14,7 @@ struct SharedTargetTests {
     folder = try TemporaryDirectory()
     try FileManager.default.createDirectory(
       atPath: folder.path + "/archive", withIntermediateDirectories: false)
-    flags = ["--target", "file://\(folder.path)/archive"]
+    flags = ["--backup-target", "file://\(folder.path)/archive"]
     serverFlags = ["--backup-target", flags[1], "--backup-upload-interval=50ms"]
   }
 
@@ -52,7 +52,7 @@ struct SharedTargetTests {
       refusal.errors.contains("--timeline")
         && refusal.errors.ranges(of: "\n  timeline ").count == 3, "\(refusal.errors)")
     #expect(
-      try await prune(["--timeline", own.timeline, "--to-revision", "\(early)"], writing: "second")
+      try await prune(["--timeline", own.timeline, "--revision", "\(early)"], writing: "second")
         == "early")
     #expect(try await prune(["--timeline", own.timeline], writing: "third") == "last")
     let all = try await ListedTimeline.all(flags)

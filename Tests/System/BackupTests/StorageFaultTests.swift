@@ -117,7 +117,7 @@ struct StorageFaultTests {
     #expect(try await cluster.metric("keelson_archive_gaps_total")[0] == (hasSpool ? 0 : 1))
     #expect(try await ListedTimeline.all(storage.flags).map(\.ranges.count) == [hasSpool ? 1 : 2])
     #expect(try await restoredValue("step", storage.flags) == "after")
-    let middle = storage.flags + ["--to-revision", "\(revisions[1])"]
+    let middle = storage.flags + ["--revision", "\(revisions[1])"]
     if hasSpool {
       #expect(try await restoredValue("step", middle) == "1")
     } else {

@@ -17,16 +17,18 @@ struct TargetAccessTests {
     let cluster = try await ArchivingCluster.started(
       target: storage.target(), keyFile: storage.keyFile)
     try await cluster.archive()
-    let (target, key) = (["--target", storage.target()], ["--key-file", storage.keyFile])
+    let (target, key) = (
+      ["--backup-target", storage.target()], ["--backup-key-file", storage.keyFile]
+    )
     let other = try write(Data(count: 32).base64EncodedString(), to: "other", in: storage)
     func place(_ old: String, _ new: String) -> [String] {
-      ["--target", storage.target().replacing(old, with: new)] + key
+      ["--backup-target", storage.target().replacing(old, with: new)] + key
     }
     let cases: [(flags: [String], variables: [String: String], message: String)] = [
-      (target + ["--key-file", other], [:], "has the wrong key"),
+      (target + ["--backup-key-file", other], [:], "has the wrong key"),
       (target, [:], "no key file is given"),
       (
-        target + ["--key-file", try write("short\n", to: "short", in: storage)], [:],
+        target + ["--backup-key-file", try write("short\n", to: "short", in: storage)], [:],
         "short:1: a key must be 32 bytes"
       ),
       (
@@ -39,12 +41,15 @@ struct TargetAccessTests {
       ),
       (target + key, ["AWS_ACCESS_KEY_ID": ""], "but no AWS_ACCESS_KEY_ID"),
       (place("s3://backups", "s3://missing"), [:], "the bucket missing does not exist"),
-      (["--target", "file://\(storage.folder.path)/unmounted"], [:], "unmounted does not exist"),
+      (
+        ["--backup-target", "file://\(storage.folder.path)/unmounted"], [:],
+        "unmounted does not exist"
+      ),
       (place("prod", "test"), [:], "has no backups"),
       (place("\(storage.port)", "\(LoopbackPorts.next())"), [:], "cannot be reached"),
       (place("region", "regoin"), [:], "the option regoin is unknown"),
-      (target + key + ["--to-time", "2020-01-01T00:00:00Z"], [:], "is before the first backup"),
-      (target + key + ["--to-revision", "99"], [:], "revision 99 is not in the archive"),
+      (target + key + ["--at", "2020-01-01T00:00:00Z"], [:], "is before the first backup"),
+      (target + key + ["--revision", "99"], [:], "revision 99 is not in the archive"),
     ]
     let directory = storage.folder.path + "/data"
     for (flags, variables, message) in cases {
@@ -66,7 +71,9 @@ struct TargetAccessTests {
     _ = try await ArchivingCluster.started(target: storage.target(), keyFile: storage.keyFile)
     let clock = try SteppedClock(in: storage.folder.path)
     try clock.set(secondsAhead: 7_200)
-    for (words, code) in [(["verify"], 0), (["prune", "--retention", "1h", "--yes"], 1 as Int32)] {
+    for (words, code) in [
+      (["verify"], 0), (["prune", "--backup-retention", "1h", "--yes"], 1 as Int32),
+    ] {
       let command =
         try clock.wrapper + [Programs.ours("keelsonctl"), "backup"] + words + storage.flags
       let result = try await run(
@@ -150,7 +157,7 @@ struct TargetAccessTests {
         + options
       return try await attempt(
         cluster.endpoints + [
-          "backup", "create", "--allow-unencrypted-backups", "--target", target,
+          "backup", "create", "--allow-unencrypted-backups", "--backup-target", target,
         ],
         environment: ObjectStorage.environment.merging(proxy) { $1 })
     }

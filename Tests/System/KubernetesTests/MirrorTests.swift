@@ -3,7 +3,7 @@ import KeelsonTestSupport
 import Testing
 
 @Suite(
-  "keelsonctl mirror", .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
+  "keelson mirror", .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct MirrorTests {
   @Test("offers only what it has seen, and nothing acts on its copy")
   func basics() async throws { try await runPythonTests("backups/mirroring", ["Basics", "Copy"]) }
@@ -11,7 +11,7 @@ struct MirrorTests {
   @Test("shares syncs, catches up in rounds, bounds its pages, and logs in again", .release)
   func feed() async throws { try await runPythonTests("backups/mirror_feed", ["Feed"]) }
 
-  @Test("runs in one process with its copy")
+  @Test("follows renewed certificates, and explains wrong settings")
   func oneProcess() async throws { try await runPythonTests("backups/mirror_feed", ["OneProcess"]) }
 
   @Test(

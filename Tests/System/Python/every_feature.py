@@ -216,7 +216,7 @@ class Cluster:
         self.encryption_keys: dict[str, str] = {}
         self.set_encryption_keys("key1")
         self.webhook = Webhook(self.folder)
-        self.backup_flags = [f"--target=file://{target}", f"--key-file={key}"]
+        self.backup_flags = [f"--backup-target=file://{target}", f"--backup-key-file={key}"]
         self.flags = [
             f"--encryption-provider-config={self.encryption_file}", f"--audit-policy-file={audit_policy}", "--bcrypt-cost=4",
             f"--backup-target=file://{target}", f"--backup-key-file={key}", ELECTION_FLAG, *flags]

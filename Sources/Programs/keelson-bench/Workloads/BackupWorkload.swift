@@ -100,7 +100,7 @@ struct BackupWorkload: Workload {
     let ours = try await seconds(
       control,
       [
-        "backup", "restore", "--target", target, "--key-file", keyFile, "--data-dir",
+        "backup", "restore", "--backup-target", target, "--backup-key-file", keyFile, "--data-dir",
         folder + "/ours",
       ], in: folder)
     let theirs = try await seconds(

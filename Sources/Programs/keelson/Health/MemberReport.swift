@@ -47,7 +47,7 @@ struct MemberReport: Sendable {
 
   private func problems(at now: WallTime) -> [Problem] {
     let reported = health.problems(of: member)
-    // The copy of `keelsonctl mirror` has no `MirrorRunner` that would report this.
+    // A copy that an ordinary member serves has no `MirrorRunner` that would report this.
     let isBehind = (try? member.store.mirrorState())?.isBehind(at: now) == true
     guard isBehind, !health.isReported(.mirrorBehind) else { return reported }
     return reported + [MirrorRunner.behind(.warning)]

@@ -60,7 +60,7 @@ struct EncryptionAtRestTests {
     let folder = cluster.folder.path
     try await cluster.keelsonctl("snapshot save \(folder)/snapshot.db").succeeded()
     try await cluster.keelsonctl(
-      "backup create --allow-unencrypted-backups --target file://\(second.path)"
+      "backup create --allow-unencrypted-backups --backup-target file://\(second.path)"
     ).succeeded()
     // A shutdown cancels the first full backup, and gives the last uploads only two seconds.
     let revision = try await cluster.currentRevision()
@@ -73,7 +73,7 @@ struct EncryptionAtRestTests {
     // Backups are compressed, so they are searched as snapshots.
     try await cluster.restart(by: SIGTERM) {
       for (name, url) in [("continuous", target), ("full", "file://\(second.path)")] {
-        try await cluster.keelsonctl("backup export --target \(url) \(folder)/\(name).db")
+        try await cluster.keelsonctl("backup export --backup-target \(url) \(folder)/\(name).db")
           .succeeded()
       }
     }
@@ -141,11 +141,14 @@ struct EncryptionAtRestTests {
     let backups = try TemporaryDirectory()
     defer { withExtendedLifetime(backups) {} }
     let target = "file://" + backups.path
-    try await cluster.keelsonctl("backup create --allow-unencrypted-backups --target \(target)")
-      .succeeded()
+    try await cluster.keelsonctl(
+      "backup create --allow-unencrypted-backups --backup-target \(target)"
+    )
+    .succeeded()
     #expect(
-      try await cluster.keelsonctl("kube reencrypt --target \(target)", file).succeeded().hasSuffix(
-        "k1: no longer needed\n"))
+      try await cluster.keelsonctl("kube reencrypt --backup-target \(target)", file).succeeded()
+        .hasSuffix(
+          "k1: no longer needed\n"))
     #expect(
       try await cluster.keelsonctl("kube reencrypt --snapshot \(snapshot)", file).succeeded()
         .contains("1 backup, the last: \(snapshot)"))

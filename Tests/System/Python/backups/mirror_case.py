@@ -1,4 +1,4 @@
-"""What the tests of `keelsonctl mirror` share."""
+"""What the tests of `keelson mirror` share."""
 
 import base64
 import json
@@ -7,8 +7,10 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from harness import PEERS, PROGRAMS, Case, Process, Word, must_run, run, until
+from harness import PEERS, PORTS, PROGRAMS, Case, Process, Word, must_run, run, until
+from http_client import request
 
+KEELSON = PROGRAMS / "keelson"
 KEELSONCTL = PROGRAMS / "keelsonctl"
 ETCDCTL = PEERS / "bin/etcdctl"
 # The value and the lease of each key.
@@ -39,14 +41,25 @@ def read_copy(*flags: Word) -> State:
 
 class MirrorCase(Case):
     mirror: Process
-    # The flag that reaches the copy.
-    copy: str
+    source_url: str
 
     def setUp(self) -> None:
         super().setUp()
         (self.folder / "target").mkdir()
         self.target_url = f"file://{self.folder}/target"
-        self.target = f"--target={self.target_url}"
+        self.target = f"--backup-target={self.target_url}"
+        self.metrics = f"http://127.0.0.1:{next(PORTS)}"
+        self.copy_url = f"unix://{self.folder}/copy/copy.sock"
+        self.copy = f"--endpoints={self.copy_url}"
+
+    def mirror_command(self, *flags: str) -> list[Word]:
+        return [
+            KEELSON, "mirror", f"--source-endpoints={self.source_url}", f"--data-dir={self.folder}/copy", self.target,
+            "--allow-unencrypted-backups", "--backup-upload-interval=200ms", f"--listen-metrics-urls={self.metrics}", *flags]
+
+    def start_mirror(self, *flags: str) -> None:
+        self.mirror = self.start(*self.mirror_command(*flags))
+        self.mirror.wait_until(lambda: request(self.metrics, "GET", "/readyz").status == 200)
 
     def listing(self) -> dict[str, Any]:
         timelines = json.loads(must_run(KEELSONCTL, "backup", "list", self.target, "-w", "json"))["timelines"]

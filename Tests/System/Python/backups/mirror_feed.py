@@ -1,4 +1,4 @@
-"""The feed of revisions that `mirror`, `migrate-from` and `make-mirror` share, and `keelson mirror`, against a real etcd."""
+"""The feed of revisions that `keelson mirror`, `migrate-from` and `make-mirror` share, against a real etcd."""
 
 import base64
 import json
@@ -9,11 +9,9 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from harness import PEERS, PORTS, PROGRAMS, Pair, Process, must_run, run, until
+from harness import PEERS, PORTS, Pair, Process, must_run, run, until
 from http_client import request
-from mirror_case import ETCDCTL, KEELSONCTL, MirrorCase, State, read
-
-KEELSON = PROGRAMS / "keelson"
+from mirror_case import ETCDCTL, KEELSON, KEELSONCTL, MirrorCase, State, read
 
 
 def encoded(text: str) -> str:
@@ -30,13 +28,12 @@ def metric(url: str, name: str) -> float:
 
 
 class Feed(MirrorCase):
-    def start_stores(self, *source_flags: str) -> None:
+    def start_source(self, *source_flags: str) -> None:
         self.etcd, self.source_url = self.start_etcd(PEERS / "bin/etcd", *source_flags)
-        self.member, self.copy_url = self.start_etcd(KEELSON, "--unsafe-no-fsync=false")
-        self.source, self.copy = f"--endpoints={self.source_url}", f"--endpoints={self.copy_url}"
+        self.source = f"--endpoints={self.source_url}"
 
     def start_mirror(self, *flags: str) -> None:
-        self.mirror = self.start(KEELSONCTL, self.source, "mirror", "--command-timeout=60s", *flags, self.copy_url)
+        super().start_mirror(*flags)
         self.await_seen(time.time())
 
     def transact(self, *operations: dict[str, Any]) -> None:
@@ -61,24 +58,23 @@ class Feed(MirrorCase):
 
     def test_backlog(self) -> None:
         count = 7_500
-        self.start_stores()
+        self.start_source()
         self.start_mirror()
         self.mirror.kill()
         with ThreadPoolExecutor(8) as pool:
             list(pool.map(lambda number: self.put({"counted": str(number)}), range(count)))
-        syncs = metric(self.copy_url, "etcd_disk_wal_fsync_duration_seconds_count")
         watches = metric(self.source_url, 'grpc_server_started_total{grpc_method="Watch"')
         self.start_mirror()
 
         self.assertNotIn("comparing", self.mirror.log.read_text())
-        self.assertLess(metric(self.copy_url, "etcd_disk_wal_fsync_duration_seconds_count") - syncs, count / 4)
+        self.assertLess(metric(self.metrics, "etcd_disk_wal_fsync_duration_seconds_count"), count / 4)
         self.assertGreaterEqual(metric(self.source_url, 'grpc_server_started_total{grpc_method="Watch"') - watches, count // 1_000)
         copied = self.changes(self.copy, count)
         self.assertEqual([value for _, value in copied], [value for _, value in self.changes(self.source, count)])
         self.assertEqual(len({revision for revision, _ in copied}), count)
 
     def test_large_values_after_small_ones(self) -> None:
-        self.start_stores()
+        self.start_source()
         # The second pair of prefixes gives no hint that the sizes change.
         for small, large, is_dropped in (("/registry/events/", "/registry/secrets/", False), ("a/", "b/", True)):
             for start in range(0, 400, 100):
@@ -100,28 +96,29 @@ class Feed(MirrorCase):
     def test_outdated_token(self) -> None:
         key = self.folder / "token.key"
         must_run("openssl", "ecparam", "-name", "prime256v1", "-genkey", "-noout", "-out", key)
-        self.start_stores("--bcrypt-cost=4", f"--auth-token=jwt,priv-key={key},sign-method=ES256")
+        self.start_source("--bcrypt-cost=4", f"--auth-token=jwt,priv-key={key},sign-method=ES256")
         for words in ("user add root:word", "role add root", "user grant-role root root", "auth enable"):
             must_run(KEELSONCTL, self.source, *words.split())
-        self.start_mirror("--user=root:word")
+        self.start_mirror("--source-user=root:word")
         must_run(KEELSONCTL, self.source, "--user=root:word", "role", "add", "other")
         self.await_seen(time.time())
         self.assertNotIn("interrupted", self.mirror.log.read_text())
 
     def test_make_mirror_through_a_proxy_that_hides_revisions(self) -> None:
-        self.start_stores()
+        self.start_source()
         proxy = f"127.0.0.1:{next(PORTS)}"
         self.start(PEERS / "bin/etcd", "grpc-proxy", "start", self.source.replace("http://", ""), f"--listen-addr={proxy}",
                    "--namespace=own/", f"--data-dir={self.folder}/proxy")
         self.put({"own/first": "1"})
-        mirror = self.start(KEELSONCTL, f"--endpoints={proxy}", "--command-timeout=60s", "make-mirror", self.copy_url)
-        mirror.wait_until(lambda: b"first" in migrated(self.copy_url), interval=0.2)
+        _, url = self.start_etcd(KEELSON)
+        mirror = self.start(KEELSONCTL, f"--endpoints={proxy}", "--command-timeout=60s", "make-mirror", url)
+        mirror.wait_until(lambda: b"first" in migrated(url), interval=0.2)
         self.put({"other": "1"})
         self.put({"own/last": "1"})
-        mirror.wait_until(lambda: b"last" in migrated(self.copy_url), interval=0.2)
+        mirror.wait_until(lambda: b"last" in migrated(url), interval=0.2)
 
     def test_key_that_changes_twice_in_a_revision(self) -> None:
-        self.start_stores()
+        self.start_source()
         others = [self.start_etcd(KEELSON)[1] for _ in range(2)]
         self.put({"first": "1"})
         self.start_mirror()
@@ -147,9 +144,7 @@ class OneProcess(MirrorCase):
         self.client = Pair(self.folder / "client", self.ca, "clientAuth")
         self.plain = f"http://127.0.0.1:{next(PORTS)}"
         self.secure = f"https://127.0.0.1:{next(PORTS)}"
-        self.metrics = f"http://127.0.0.1:{next(PORTS)}"
         self.source = f"--endpoints={self.plain}"
-        self.copy = f"--endpoints=unix://{self.folder}/copy/copy.sock"
 
     def start_source(self) -> Process:
         server = Pair(self.folder / "server", self.ca, "serverAuth,clientAuth")
@@ -157,7 +152,7 @@ class OneProcess(MirrorCase):
             PEERS / "bin/etcd", f"--listen-client-urls={self.plain},{self.secure}", "--client-cert-auth", "--unsafe-no-fsync=false",
             f"--trusted-ca-file={self.ca.certificate}", f"--cert-file={server.certificate}", f"--key-file={server.key}", url=self.plain)[0]
 
-    def start_mirror(self, **environment: str) -> None:
+    def start_with_tls(self, **environment: str) -> None:
         self.mirror = self.start(
             KEELSON, "mirror", "--source-endpoints", self.secure, f"--source-cacert={self.ca.certificate}",
             f"--source-cert={self.client.certificate}", f"--data-dir={self.folder}/copy", f"--listen-metrics-urls={self.metrics}",
@@ -171,7 +166,7 @@ class OneProcess(MirrorCase):
     def test_from_a_source_that_is_down_to_renewed_certificates(self) -> None:
         # Neither an image's settings nor those of an etcd may expose the copy, or move it.
         exposed = f"http://127.0.0.1:{next(PORTS)}"
-        self.start_mirror(KEELSON_LISTEN_CLIENT_URLS=exposed, KEELSON_LISTEN_KUBE_URLS="https://127.0.0.1:1", ETCD_WAL_DIR="/proc/none")
+        self.start_with_tls(KEELSON_LISTEN_CLIENT_URLS=exposed, KEELSON_LISTEN_KUBE_URLS="https://127.0.0.1:1", ETCD_WAL_DIR="/proc/none")
         self.mirror.wait_until(lambda: "interrupted" in self.mirror.log.read_text())
         self.assertRaises(OSError, request, exposed, "GET", "/health")
         self.assertEqual((self.folder / "copy/copy.sock").stat().st_mode & 0o077, 0)
@@ -194,13 +189,13 @@ class OneProcess(MirrorCase):
         self.await_seen(time.time())
         self.assertEqual(self.mirror.stop(), 0)
 
-        self.start_mirror()
-        self.assertEqual(read(self.exported("--to-time", self.archived())[1])[1], read(self.source)[1])
+        self.start_with_tls()
+        self.assertEqual(read(self.exported("--at", self.archived())[1])[1], read(self.source)[1])
         self.assertNotIn("comparing", self.mirror.log.read_text())
 
     def test_target_that_cannot_be_written(self) -> None:
         self.start_source()
-        self.start_mirror(KEELSON_BACKUP_TARGET=f"file://{self.folder}/absent")
+        self.start_with_tls(KEELSON_BACKUP_TARGET=f"file://{self.folder}/absent")
         self.mirror.wait_until(lambda: "has not written a backup" in request(self.metrics, "GET", "/readyz?include=mirror").content)
         (self.folder / "absent").mkdir()
         self.mirror.wait_until(self.is_ready, interval=0.2)

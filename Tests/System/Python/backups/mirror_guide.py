@@ -30,7 +30,7 @@ class Guide(MirrorCase):
             (self.folder / name).mkdir(parents=True)
         self.source_url = f"https://127.0.0.1:{next(PORTS)}"
         self.copy = f"--endpoints=unix://{self.folder}/var/lib/keelson-mirror/copy.sock"
-        self.key = f"--key-file={self.folder}/etc/keelson/mirror.key"
+        self.key = f"--backup-key-file={self.folder}/etc/keelson/mirror.key"
         self.replacements = {
             "/etc/": f"{self.folder}/etc/", "/var/lib/": f"{self.folder}/var/lib/",
             "/usr/local/bin": str(PROGRAMS), "https://127.0.0.1:2379": self.source_url, ":2481": f":{next(PORTS)}",
@@ -150,7 +150,7 @@ class Guide(MirrorCase):
             # The start of a range is the time that is closest to a comparison.
             between = stamp(chance.uniform(seconds(part["fromTime"]), seconds(part["toTime"])))
             for moment in [part["fromTime"]] + ([between, part["toTime"]] if ROUNDS > 1 else []):
-                process, store = self.exported(self.key, "--to-time", moment)
+                process, store = self.exported(self.key, "--at", moment)
                 self.assertTrue(read(store)[1] in self.states, f"the source never had the state of {moment}")
                 process.kill()
 

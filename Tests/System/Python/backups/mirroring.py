@@ -1,4 +1,4 @@
-"""Runs `keelsonctl mirror` and the history commands against a real etcd."""
+"""Runs `keelson mirror` and the history commands against a real etcd."""
 
 import base64
 import json
@@ -8,9 +8,9 @@ import signal
 import time
 import unittest
 
-from harness import PEERS, PORTS, PROGRAMS, Word, must_run, run, until
+from harness import PEERS, PORTS, Word, must_run, run, until
 from http_client import request
-from mirror_case import KEELSONCTL, MirrorCase, read, read_copy, stamp
+from mirror_case import KEELSON, KEELSONCTL, MirrorCase, read, read_copy, stamp
 
 MAP_KEYS = "/registry/configmaps/default/"
 STATE_KEY = "/keelson/kubernetes/mirror/state"
@@ -22,9 +22,8 @@ class EtcdCase(MirrorCase):
     def setUp(self) -> None:
         super().setUp()
         self.source_url = f"http://127.0.0.1:{next(PORTS)}"
-        self.copy_url = f"http://127.0.0.1:{next(PORTS)}"
+        self.member_url = f"http://127.0.0.1:{next(PORTS)}"
         self.source = f"--endpoints={self.source_url}"
-        self.copy = f"--endpoints={self.copy_url}"
         self.login: list[str] = []
         self.start_source()
         self.control("put", "/registry/namespaces/default", json.dumps({
@@ -40,13 +39,20 @@ class EtcdCase(MirrorCase):
         read(self.source, *self.login)
         self.etcd.kill()
 
-    def start_copy(self, *flags: str) -> None:
-        self.member, _ = self.start_etcd(
-            PROGRAMS / "keelson", f"--backup-target={self.target_url}", "--allow-unencrypted-backups",
-            "--backup-upload-interval=200ms", *flags, url=self.copy_url)
+    def start_member(self, *flags: str) -> None:
+        """Starts an ordinary member in the mirror's data directory."""
+        self.member, _ = self.start_etcd(KEELSON, f"--data-dir={self.folder}/copy", *flags, url=self.member_url)
+        self.copy = f"--endpoints={self.member_url}"
 
-    def start_mirror(self, *flags: str) -> None:
-        self.mirror = self.start(KEELSONCTL, self.source, "mirror", "--command-timeout=60s", *flags, self.copy_url)
+    def start_copy(self, *flags: str) -> None:
+        self.start_member(self.target, "--allow-unencrypted-backups", "--backup-upload-interval=200ms", *flags)
+
+    def mirror_is_refused(self, message: str, *flags: str) -> None:
+        """Runs a second mirror, with a backup target of its own."""
+        target = self.folder / f"target-{time.monotonic_ns()}"
+        target.mkdir()
+        own = [f"--backup-target=file://{target}", f"--listen-metrics-urls=http://127.0.0.1:{next(PORTS)}"]
+        self.refused(message, *self.mirror_command(*own, *flags))
 
     def control(self, *words: Word) -> str:
         return must_run(KEELSONCTL, self.source, *self.login, *words)
@@ -76,24 +82,23 @@ class EtcdCase(MirrorCase):
         return moment
 
     def lag(self) -> float:
-        page = request(self.copy_url, "GET", "/metrics")[1]
+        page = request(self.metrics, "GET", "/metrics")[1]
         return float(re.findall(r"\nkeelson_mirror_lag_seconds (\S+)", page)[0])
 
     def assert_unknown(self, moment: str) -> None:
         for where in (self.copy, self.target):
             self.refused(UNKNOWN, KEELSONCTL, "kube", "get", "cm", where, "--at", moment)
-        self.refused(UNKNOWN, PROGRAMS / "keelson", "open", self.target, "--at", moment, "--", "true")
-        self.refused(UNKNOWN, KEELSONCTL, "backup", "export", self.target, "--to-time", moment, self.folder / "never.db")
+        self.refused(UNKNOWN, KEELSON, "open", self.target, "--at", moment, "--", "true")
+        self.refused(UNKNOWN, KEELSONCTL, "backup", "export", self.target, "--at", moment, self.folder / "never.db")
         self.assertEqual([part for part in self.listing()["ranges"] if part["fromTime"] <= moment <= part["toTime"]], [])
 
 
 class Basics(EtcdCase):
     def test_kill_and_compaction(self) -> None:
-        reader = self.add_reader("")
+        reader = self.add_reader("").replace("--user", "--source-user")
         lease = self.control("lease", "grant", "3600").split()[1]
         self.control("put", "leased", "x", f"--lease={lease}")
         self.put("lost")
-        self.start_copy()
         self.start_mirror(reader)
         first = self.assert_equal_again()
         first_state = read_copy(self.copy)
@@ -133,16 +138,16 @@ class Basics(EtcdCase):
         self.assertRegex(preview.stderr, "warning: .*changes may be lost")
 
         restored = self.folder / "restored"
-        must_run(KEELSONCTL, "backup", "restore", self.target, "--to-time", first, "--data-dir", restored)
-        _, url = self.start_etcd(PROGRAMS / "keelson", f"--data-dir={restored}")
-        for store in (self.exported("--to-time", first)[1], f"--endpoints={url}"):
+        must_run(KEELSONCTL, "backup", "restore", self.target, "--at", first, "--data-dir", restored)
+        member, url = self.start_etcd(KEELSON, f"--data-dir={restored}")
+        for store in (self.exported("--at", first)[1], f"--endpoints={url}"):
             self.assertEqual(read(store)[1], first_state)
             self.assertIn("TTL(3600s)", must_run(KEELSONCTL, store, "lease", "timetolive", lease))
 
-        self.refused("is not a mirror's copy", KEELSONCTL, self.source, reader, "mirror", url)
-        self.refused("the source is a mirror's copy", KEELSONCTL, self.copy, "mirror", self.source_url)
-        self.mirror.kill()
-        self.member.stop()
+        member.stop()
+        self.mirror_is_refused("is not a mirror's copy", reader, f"--data-dir={restored}")
+        self.mirror_is_refused("the source is a mirror's copy", f"--source-endpoints={self.copy_url}", f"--data-dir={self.folder}/second")
+        self.mirror.stop()
         self.start_copy("--allow-unauthenticated-etcd", f"--listen-kube-urls=https://127.0.0.1:{next(PORTS)}")
         self.member.wait_until(lambda: "the store is a mirror's copy" in self.member.log.read_text())
         self.assertEqual(read_copy(self.copy), read(self.source, *self.login)[1])
@@ -155,21 +160,20 @@ class Basics(EtcdCase):
 class Faults(EtcdCase):
     def setUp(self) -> None:
         super().setUp()
-        self.start_copy()
         self.start_mirror()
         self.archived()
 
     def test_kills_and_restores(self) -> None:
-        self.member.kill()
+        self.mirror.kill()
         self.put("a")
         self.control("snapshot", "save", self.folder / "old.db")
-        self.start_copy()
+        self.start_mirror()
         self.assert_equal_again()
         self.kill_source()
         self.start_source()
         self.put("b")
         self.assert_equal_again()
-        self.assertEqual(self.mirror.log.read_text().count("comparing"), 1)
+        self.assertNotIn("comparing", self.mirror.log.read_text())
 
         # The source first overtakes the mirror's position with another history, and then stays behind it.
         for names, reason in (("cde", "the copy differs"), ("", "has gone back")):
@@ -184,12 +188,11 @@ class Faults(EtcdCase):
             self.assert_equal_again()
             self.assertIn(reason, self.mirror.log.read_text())
 
-    def test_stalled_mirror(self) -> None:
+    def test_stalled_source(self) -> None:
         lease = self.control("lease", "grant", "3600").split()[1]
         self.control("put", "leased", "x", f"--lease={lease}")
         self.archived()
-        self.mirror.child.send_signal(signal.SIGSTOP)
-        self.control("lease", "revoke", lease)
+        self.etcd.child.send_signal(signal.SIGSTOP)
         until(lambda: self.lag() > 6 and self.listing()["unseen"][-1]["toTime"] is None, "the lag", interval=0.5)
         self.assertIn("TTL(3000003600s)", must_run(KEELSONCTL, self.copy, "lease", "timetolive", lease))
 
@@ -198,7 +201,8 @@ class Faults(EtcdCase):
         must_run(KEELSONCTL, self.copy, "backup", "create", "--allow-unencrypted-backups", self.target)
         self.assert_unknown(stalled)
         self.assertIn("did not see its source after", run(KEELSONCTL, "kube", "get", "cm", self.target).stderr)
-        self.mirror.child.send_signal(signal.SIGCONT)
+        self.etcd.child.send_signal(signal.SIGCONT)
+        self.control("lease", "revoke", lease)
         until(lambda: "found 0 leases" in must_run(KEELSONCTL, self.copy, "lease", "list"), "the end of the lease", interval=0.5)
         self.assert_equal_again()
         self.assert_unknown(stalled)
@@ -225,7 +229,7 @@ class Faults(EtcdCase):
                     self.mirror.child.send_signal(signal.SIGCONT)
                 else:
                     self.start_mirror()
-                store = self.exported("--to-time", self.assert_equal_again())[1]
+                store = self.exported("--at", self.assert_equal_again())[1]
                 if case == "restart":
                     self.assertNotIn("comparing", self.mirror.log.read_text())
                 self.assertIn(f"TTL({ttl}s)", must_run(KEELSONCTL, store, "lease", "timetolive", "7"))
@@ -249,24 +253,22 @@ class Faults(EtcdCase):
 
 class Copy(EtcdCase):
     def follow(self) -> str:
-        """Mirrors a source with a leased key, kills the mirror, and returns the lease."""
+        """Mirrors a source with a leased key, replaces the mirror by an ordinary member, and returns the lease."""
         lease = self.control("lease", "grant", "3600").split()[1]
         self.control("put", "leased", "x", f"--lease={lease}")
-        self.start_copy("--bcrypt-cost=4")
         self.start_mirror()
         self.await_seen(time.time())
         self.mirror.kill()
+        self.start_copy("--bcrypt-cost=4")
         return lease
 
     def transact(self, values: dict[str, str]) -> int:
         puts = [{"requestPut": {"key": base64.b64encode(key.encode()).decode(), "value": base64.b64encode(value.encode()).decode()}}
                 for key, value in values.items()]
-        return request(self.copy_url, "POST", "/v3/kv/txn", {"success": puts}).status
+        return request(self.member_url, "POST", "/v3/kv/txn", {"success": puts}).status
 
     def test_other_clients_cannot_write(self) -> None:
         lease = self.follow()
-        self.member.kill()
-        self.start_copy()
         for words in (["put", "a", "b"], ["del", "", "--prefix"], ["lease", "revoke", lease]):
             self.refused("write to its source", KEELSONCTL, self.copy, *words)
         self.assertNotEqual(self.transact({"a": "b"}), 200)
@@ -281,24 +283,19 @@ class Copy(EtcdCase):
             self.refused(UNKNOWN, KEELSONCTL, self.source, "kube", "recover", "ns/default", "--snapshot", snapshot, "--revision=3")
         restored = f"--data-dir={self.folder}/restored"
         must_run(KEELSONCTL, "snapshot", "restore", snapshot, restored)
-        store = "--endpoints=" + self.start_etcd(PROGRAMS / "keelson", restored)[1]
+        store = "--endpoints=" + self.start_etcd(KEELSON, restored)[1]
         self.assertIn("TTL(3600s)", must_run(KEELSONCTL, store, "lease", "timetolive", lease))
         advice = self.refused("restored from a snapshot", KEELSONCTL, store, "put", "a", "b")
         must_run(KEELSONCTL, store, *advice.split("`")[1].split())
         self.assertEqual(read(store)[1], read(self.source)[1])
         must_run(KEELSONCTL, store, "put", "a", "b")
 
-        must_run(PEERS / "bin/etcdutl", "snapshot", "restore", snapshot, "--data-dir", self.folder / "etcd")
-        url = self.serve(self.folder / "etcd")[1].removeprefix("--endpoints=")
-        self.refused("must be a Keelson member", KEELSONCTL, self.source, "mirror", url)
-
     def test_source_that_was_never_reached(self) -> None:
         self.kill_source()
-        self.start_copy()
-        until(lambda: self.listing()["ranges"], "the first backup", interval=0.4)
+        self.start_mirror()
+        until(lambda: self.lag() > 0 and self.listing()["unseen"], "the lag and the mark", interval=0.4)
+        self.assertEqual(self.listing()["ranges"], [])
         empty = stamp(time.time())
-        self.mirror = self.start(KEELSONCTL, self.source, "mirror", "--command-timeout=2s", self.copy_url)
-        until(lambda: self.lag() > 0 and not self.listing()["ranges"], "the lag and the mark", interval=0.4)
 
         self.mirror.kill()
         self.start_source()
@@ -308,18 +305,6 @@ class Copy(EtcdCase):
         self.assertEqual(read(self.source), before, "the mirror has written to its source")
         self.assert_unknown(empty)
 
-    def test_missing_certificate(self) -> None:
-        source = self.source.replace("http:", "https:")
-        # Without --key, --cert is refused before any file is read.
-        for flag in ("cacert", "cert"):
-            # An empty member would refuse the target of the previous one.
-            target = self.folder / f"target-{flag}"
-            target.mkdir()
-            self.start_copy(f"--data-dir={self.folder}/{flag}", f"--backup-target=file://{target}")
-            self.refused("absent", KEELSONCTL, source, f"--{flag}={self.folder}/absent", "mirror", "--command-timeout=60s", self.copy_url)
-            self.assertGreater(self.lag(), 0, flag)
-            self.member.kill()
-
     def check_former_copy(self, *, archives_meanwhile: bool) -> None:
         self.start_copy()
         self.source = self.copy
@@ -328,7 +313,7 @@ class Copy(EtcdCase):
         until(lambda: self.listing()["unseen"], "the mark", interval=0.4)
         if not archives_meanwhile:
             self.member.kill()
-            self.member, _ = self.start_etcd(PROGRAMS / "keelson", url=self.copy_url)
+            self.start_member()
         self.control("del", "--prefix", "/keelson/kubernetes/mirror/")
         if not archives_meanwhile:
             self.member.stop()
@@ -362,7 +347,8 @@ class Copy(EtcdCase):
         self.control("kube", "get", "cm/a", "--revision=3")
         self.control("backup", "create", "--allow-unencrypted-backups", self.target)
         must_run(KEELSONCTL, "kube", "get", "cm/a", self.target)
-        self.refused("is not a mirror's copy", KEELSONCTL, f"--endpoints={self.source_url}", "mirror", self.copy_url)
+        self.member.stop()
+        self.mirror_is_refused("is not a mirror's copy")
 
 
 class OldEtcd(EtcdCase):

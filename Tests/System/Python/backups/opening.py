@@ -70,7 +70,7 @@ class OwnBackups(Opening):
         for prefix in "registry", "tenant":
             self.control("apply", "-f", file, f"--applyset=of-{prefix}", f"--etcd-prefix=/{prefix}", keys)
         self.open(self.save(), "--etcd-prefix=/tenant", keys)
-        listed = must_run(PROGRAMS / "keelsonctl", "applyset", "list", "-A", f"--kubeconfig={self.config}")
+        listed = must_run(PROGRAMS / "keelsonctl", "kube", "applyset", "list", "-A", f"--kubeconfig={self.config}")
         self.assertIn("of-tenant", listed)
         self.assertNotIn("of-registry", listed)
 
@@ -164,10 +164,10 @@ class OwnBackups(Opening):
         member.process.stop()
 
         command = ["--", KUBECTL, "get", "configmap", "settings", "-o", "name"]
-        self.assertEqual(must_run(*OPEN, "--target", target, "--revision", revision, *command), "configmap/settings\n")
-        self.assertIn("NotFound", run(*OPEN, "--target", target, *command).stderr)
-        self.assertEqual(run(*OPEN, "--target", target, "--", "/bin/sh", "-c", "exit 7").returncode, 7)
-        self.assertEqual(run(*OPEN, "--target", target, "--at=2001-01-01T00:00:00Z", "--", "/bin/true").returncode, 1)
+        self.assertEqual(must_run(*OPEN, "--backup-target", target, "--revision", revision, *command), "configmap/settings\n")
+        self.assertIn("NotFound", run(*OPEN, "--backup-target", target, *command).stderr)
+        self.assertEqual(run(*OPEN, "--backup-target", target, "--", "/bin/sh", "-c", "exit 7").returncode, 7)
+        self.assertEqual(run(*OPEN, "--backup-target", target, "--at=2001-01-01T00:00:00Z", "--", "/bin/true").returncode, 1)
 
         damaged = saved[:-40] + b"12345678" + saved[-32:]
         files = {"unxz": lzma.compress(saved), "empty": b"", "not a snapshot": b"kind: List\n" * 999}

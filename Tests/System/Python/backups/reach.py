@@ -40,7 +40,7 @@ class Sources(ReachCase):
         return revision
 
     def check(self, source: str, reach: str) -> None:
-        export = ["export", "-o", f"{self.folder}/export", "--revision=1"]
+        export = ["kube", "export", "--out", f"{self.folder}/export", "--revision=1"]
         for words in (["kube", "get", "cm", "--revision=1"], export, ["kube", "history", "cm/ledger"]):
             self.assertRegex(self.error(source, *words), reach, words)
 

@@ -176,7 +176,7 @@ class RecoveryModel(Case):
         self.wait_for_backups()
         return {
             "etcd": etcd, "member": member, "snapshot": [*etcd, "--snapshot", snapshot],
-            "target": [*etcd, "--target", self.target], "backups": [*member, "--from-backups"],
+            "target": [*etcd, "--backup-target", self.target], "backups": [*member, "--from-backups"],
         }[name]
 
     def request(self) -> Request | None:

@@ -55,7 +55,7 @@ class Reports(Case):
     def test_directory(self) -> None:
         folder = self.folder / "target"
         folder.mkdir()
-        target = f"--target=file://{folder}"
+        target = f"--backup-target=file://{folder}"
         self.start_archiving(f"file://{folder}")
         self.check_job_objects()
         self.check_instance_is_secret()
@@ -109,15 +109,15 @@ class Reports(Case):
         owner = os.geteuid() or 65534
         for path in (folder, *folder.rglob("*")):
             os.chown(path, owner, -1)
-        self.control("backup", "create", f"--target=file://{folder}")
+        self.control("backup", "create", f"--backup-target=file://{folder}")
         self.assertEqual({file.stat().st_uid for file in folder.glob("*/full/*")}, {owner})
 
         # Retention spares backups without a schedule: this one, and that of the Backup object.
-        listing = json.loads(must_run(PROGRAMS / "keelsonctl", "backup", "list", f"--target=file://{folder}", "-w", "json"))
+        listing = json.loads(must_run(PROGRAMS / "keelsonctl", "backup", "list", f"--backup-target=file://{folder}", "-w", "json"))
         self.assertEqual([backup["schedule"] for backup in listing["timelines"][0]["backups"]].count(""), 2)
 
     def test_timelines(self) -> None:
-        target = f"--target=file://{self.folder}"
+        target = f"--backup-target=file://{self.folder}"
         self.start_archiving(f"file://{self.folder}")
         created = self.member.create(MAPS, named("prices"))["metadata"]["resourceVersion"]
         self.member.must("DELETE", MAPS + "/prices")
@@ -133,12 +133,12 @@ class Reports(Case):
             text = self.control(*recover, f"--timeline={timeline}", *point)
             self.assertRegex(text, f"From timeline {timeline} .* at revision {used}, written by {moment}:")
         for command in (["export", self.folder / "export.db"], ["restore", f"--data-dir={self.folder}/copy"]):
-            self.assertIn("is after the last archived change", self.control("backup", *command, target, "--to-time=0s", code=1))
-            text = self.control("backup", *command, target, f"--to-revision={revision}")
+            self.assertIn("is after the last archived change", self.control("backup", *command, target, "--at=0s", code=1))
+            text = self.control("backup", *command, target, f"--revision={revision}")
             self.assertRegex(text, f"(?s)revision {revision} .*of {moment} in timeline {timeline}")
 
     def test_named_backup(self) -> None:
-        target = f"--target=file://{self.folder}"
+        target = f"--backup-target=file://{self.folder}"
         self.start_archiving(f"file://{self.folder}")
         backup, revision = re.findall(r"backup (\S+) .* revision (\d+)", self.control("backup", "create", target))[0]
         self.archive(b"a mistake")
@@ -148,7 +148,7 @@ class Reports(Case):
             self.assertIn(advice, self.control("backup", *command, target, f"--backup={backup}"))
         self.assertIn(b"a mistake", (self.folder / "newest.db").read_bytes())
 
-        text = self.control("backup", "export", self.folder / "named.db", target, f"--backup={backup}", f"--to-revision={revision}")
+        text = self.control("backup", "export", self.folder / "named.db", target, f"--backup={backup}", f"--revision={revision}")
         self.assertNotIn("warning", text)
         self.assertNotIn(b"a mistake", (self.folder / "named.db").read_bytes())
 
@@ -156,7 +156,7 @@ class Reports(Case):
         self.assertNotIn(b"a mistake", (self.folder / "at.db").read_bytes())
 
     def test_history_before_the_last_full_backup(self) -> None:
-        target = f"--target=file://{self.folder}"
+        target = f"--backup-target=file://{self.folder}"
         self.start_member().create(MAPS, named("early"))
         self.member.restart(f"--backup-target=file://{self.folder}", "--backup-upload-interval=20ms", "--backup-drill=false")
         self.archive()
@@ -196,9 +196,9 @@ class Reports(Case):
         until(lambda: self.metric("active"), "the handover", 0.2)
         revision = self.archive()
         self.assertEqual(['problem="backup_key_mismatch"} 1' in metrics(member) for member in (odd, self.member)], [True, False])
-        self.assertIn("has the wrong key", self.control("backup", "create", "--target", target, f"--key-file={odd.data}.key", code=1))
-        self.control("backup", "export", self.folder / "export.db", "--target", target, f"--key-file={self.member.data}.key",
-                     f"--to-revision={revision}")
+        self.assertIn("has the wrong key", self.control("backup", "create", "--backup-target", target, f"--backup-key-file={odd.data}.key", code=1))
+        self.control("backup", "export", self.folder / "export.db", "--backup-target", target, f"--backup-key-file={self.member.data}.key",
+                     f"--revision={revision}")
 
     def test_times_outlast_an_outage_a_new_leader_and_a_compaction(self) -> None:
         bucket = Bucket(self)
@@ -230,7 +230,7 @@ class Reports(Case):
         self.archive()
 
         for revision, moment in moments.items():
-            text = self.control("backup", "export", self.folder / f"{revision}.db", f"--target={bucket.url}", f"--to-time={moment}")
+            text = self.control("backup", "export", self.folder / f"{revision}.db", f"--backup-target={bucket.url}", f"--at={moment}")
             exported = int(re.findall(r"revision (\d+)", text)[-1])
             # Controllers write too.
             self.assertEqual([known for known in moments if known <= exported][-1:], [revision], text)
@@ -238,8 +238,8 @@ class Reports(Case):
     def test_bucket(self) -> None:
         bucket = Bucket(self)
         bucket.version = "3"
-        target = f"--target={bucket.url}&sse=aws:kms&sse-kms-key-id=alias/backups"
-        self.start_archiving(target.removeprefix("--target="))
+        target = f"--backup-target={bucket.url}&sse=aws:kms&sse-kms-key-id=alias/backups"
+        self.start_archiving(target.removeprefix("--backup-target="))
         self.assertEqual(self.metric("target_versioned"), 1)
         # Writes do not wait for a target that hangs.
         bucket.responds.clear()
@@ -265,7 +265,7 @@ class Reports(Case):
                   for request in bucket.requests if request.method in ("PUT", "POST")}
         self.assertEqual(writes, {(method, *rest) for method in ("PUT", "POST")
                                   for rest in ((False, "aws:kms", "alias/backups"), (True, None, None))})
-        self.assertIn("the bucket is versioned", self.control("backup", "prune", "--retention=1", "--yes", target))
+        self.assertIn("the bucket is versioned", self.control("backup", "prune", "--backup-retention=1", "--yes", target))
 
     def test_passing_errors(self) -> None:
         bucket = Bucket(self)
@@ -275,13 +275,13 @@ class Reports(Case):
                     "AWS_ENDPOINT_URL_STS": bucket.endpoint + "/sts"}
         for status, code in ((503, ""), (400, "Throttling"), (400, "IDPCommunicationError"), (400, "InvalidIdentityToken")):
             bucket.errors = {"GET": [(520, b"")], "POST": [(status, f"<R><Error><Code>{code}</Code></Error></R>".encode())]}
-            must_run(PROGRAMS / "keelsonctl", "backup", "list", "--target", bucket.url, environment=identity)
+            must_run(PROGRAMS / "keelsonctl", "backup", "list", "--backup-target", bucket.url, environment=identity)
             self.assertFalse(any(bucket.errors.values()))
 
     def test_frozen_target(self) -> None:
         bucket = Bucket(self)
         bucket.responds.clear()
-        with subprocess.Popen([PROGRAMS / "keelsonctl", "backup", "list", "--target", bucket.url], stderr=subprocess.PIPE) as command:
+        with subprocess.Popen([PROGRAMS / "keelsonctl", "backup", "list", "--backup-target", bucket.url], stderr=subprocess.PIPE) as command:
             line = command.stderr.readline()
             bucket.responds.set()
             self.assertEqual((line, command.wait()), (b"waiting for s3://b/ to respond\n", 0))
@@ -391,7 +391,7 @@ class Reports(Case):
         self.control("compaction", str(self.archive()))
         self.member.create(f"{JOBS}/backups", named("now", apiVersion="keelson.dev/v1", kind="Backup"))
         until(lambda: self.member.process.log.read_text().count("a full backup is complete") == 2, "the backup")
-        output = preview("configmap/prices", "configmap/lasting", "--target", target)
+        output = preview("configmap/prices", "configmap/lasting", "--backup-target", target)
         self.assertIn("+  tea: second", output)
         self.assertIn("configmap/lasting exists, and no deletion", output)
 
@@ -572,7 +572,7 @@ class Reports(Case):
 
     def test_revision_within_a_full_backup(self) -> None:
         (self.folder / "target").mkdir()
-        target = f"--target=file://{self.folder}/target"
+        target = f"--backup-target=file://{self.folder}/target"
         self.start_member()
 
         def write(name: str) -> str:
@@ -594,7 +594,7 @@ class Reports(Case):
 
     def test_revision_that_a_restore_skipped(self) -> None:
         (self.folder / "target").mkdir()
-        target, snapshot = f"--target=file://{self.folder}/target", self.folder / "saved.db"
+        target, snapshot = f"--backup-target=file://{self.folder}/target", self.folder / "saved.db"
         self.start_member()
         created = int(self.member.create(MAPS, named("prices"))["metadata"]["resourceVersion"])
         self.control("snapshot", "save", snapshot)

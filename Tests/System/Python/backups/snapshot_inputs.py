@@ -37,7 +37,7 @@ class Inputs(Case):
             "open": [PROGRAMS / "keelson", "open", name, "--", PEERS / "bin/kubectl", "get", "namespaces"],
             "recover": [KEELSONCTL, self.live, "kube", "recover", "namespace/shop", "--snapshot", name, "--dry-run"],
             "get": [KEELSONCTL, "kube", "get", "namespaces", "--snapshot", name],
-            "usage": [KEELSONCTL, "usage", "--snapshot", name],
+            "usage": [KEELSONCTL, "kube", "usage", "--snapshot", name],
             "preflight": [KEELSONCTL, "kube", "preflight", "--snapshot", name],
             "hashkv": [KEELSONCTL, "hashkv", name],
             "restore": [KEELSONCTL, "snapshot", "restore", name, "--data-dir", self.folder / f"restored-{time.monotonic_ns()}"]}
@@ -132,11 +132,11 @@ class Listings(Case):
         member.stop()
         ends = [request for request in bucket.requests if request.method == "PUT" and request.key.endswith("/end")]
         self.assertEqual(len(ends), 2, "one after the first upload, and one at the stop")
-        export: list[Word] = [KEELSONCTL, "backup", "export", "--target", bucket.url, self.folder / "newest.db"]
+        export: list[Word] = [KEELSONCTL, "backup", "export", "--backup-target", bucket.url, self.folder / "newest.db"]
         self.assertIn("revision 3", must_run(*export))
 
         bucket.unlisted = "/changes/"
-        for words in (export, [KEELSONCTL, "backup", "verify", "--target", bucket.url]):
+        for words in (export, [KEELSONCTL, "backup", "verify", "--backup-target", bucket.url]):
             done = run(*words)
             self.assertEqual(done.returncode, 1)
             self.assertIn("up to revision 3 were uploaded", done.stdout + done.stderr)
@@ -144,7 +144,7 @@ class Listings(Case):
         _, url = self.start_etcd(PROGRAMS / "keelson")
         for number in range(12):
             run(KEELSONCTL, f"--endpoints={url}", "put", f"large/{number}", stdin=os.urandom(750_000).hex())
-        must_run(KEELSONCTL, f"--endpoints={url}", "backup", "create", "--allow-unencrypted-backups", "--target", bucket.url)
+        must_run(KEELSONCTL, f"--endpoints={url}", "backup", "create", "--allow-unencrypted-backups", "--backup-target", bucket.url)
         self.assertTrue(any("uploadId" in request.query for request in bucket.requests))
 
 

@@ -22,7 +22,7 @@ OBJECTS = [
 class Accidents(MirrorCase):
     def start_cluster(self, store):
         _, url = self.start_etcd(store)
-        self.source = f"--endpoints={url}"
+        self.source_url, self.source = url, f"--endpoints={url}"
         files = EnvtestFiles(self.folder)
         port = next(PORTS)
         self.admin = files.client(port)
@@ -145,10 +145,7 @@ class Accidents(MirrorCase):
     def test_on_a_mirrored_etcd(self):
         self.now, self.history = self.archived, [self.target]
         self.start_cluster(PEERS / "bin/etcd")
-        _, url = self.start_etcd(
-            PROGRAMS / "keelson", "--allow-unencrypted-backups", f"--backup-target={self.target_url}", "--backup-upload-interval=200ms")
-        self.copy = f"--endpoints={url}"
-        self.mirror = self.start(KEELSONCTL, self.source, "mirror", url)
+        self.start_mirror()
         self.check_accidents()
 
 

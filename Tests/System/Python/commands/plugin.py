@@ -114,9 +114,9 @@ class Rights(Commands):
             self.assertIn(f"+  currency: {currency}", ann("diff -f map.yaml", code=1).stdout)
             ann("apply -f map.yaml --applyset shop --prune")
         self.assertIn("EUR", ann(f"get configmap/settings -o yaml --revision {past}").stdout)
-        self.assertIn("version 3", ann("rollback --applyset shop --yes").stdout)
+        self.assertIn("version 3", ann("rollback shop --yes").stdout)
         self.assertEqual(ann("history configmap/settings -o table").stdout.count("modified"), 2)
-        self.assertIn("1 object exported", ann("export -o out configmaps").stdout)
+        self.assertIn("1 object exported", ann("export --out out configmaps").stdout)
         self.assertIn("ann", ann("who-can get secrets").stdout)
         self.assertIn("clusterroles", ann("rights ann --group system:authenticated").stdout)
         self.assertIn("owner", ann("check-access", code=1).stdout)
@@ -157,7 +157,7 @@ class Rights(Commands):
         for line in (f"history secret/{secret['metadata']['name']} -o yaml", "get secrets -o yaml --at 0s"):
             shown = self.plugin(f"{line} -n shop").stdout
             self.assertTrue("***" in shown and not any(value in shown for value in secret["data"].values()), shown)
-        self.assertIn("masks Secrets", self.plugin("export -o out --include-secrets --at 0s", code=128).stderr)
+        self.assertIn("masks Secrets", self.plugin("export --out out --include-secrets --at 0s", code=128).stderr)
 
         self.command("kubectl delete namespace shop")
         self.assertIn("--yes skips the question", self.plugin("recover namespace/shop", code=1).stderr)
@@ -190,14 +190,14 @@ class OtherServer(Commands):
         server.wait_until(lambda: all(files.client(port).status(path) == 200 for path in ("/readyz", "/api/v1/namespaces/default")))
         self.environment["KUBECONFIG"] = str(kubeconfig(self.folder / "config", port, files.serving_ca.certificate, files.admin))
         self.command("kubectl create -f", self.write("map.yaml", MAP.format("settings", "EUR")))
-        self.assertIn("1 object exported", self.plugin("export -o out").stdout)
+        self.assertIn("1 object exported", self.plugin("export --out out").stdout)
         self.assertIn("system:masters", self.plugin("who-can get secrets").stdout)
         self.assertIn("about the namespace", self.plugin("who-can get secrets").stderr)
         self.assertIn("settings", self.plugin("get configmaps").stdout)
         for line in (
             "apply -f map.yaml",
             "diff -f map.yaml",
-            "rollback --applyset a",
+            "rollback a",
             "history cm/settings",
             "get cm --at 1s",
             "recover cm/a",

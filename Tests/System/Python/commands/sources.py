@@ -18,7 +18,7 @@ WITH_MANIFESTS = [
     "can system:serviceaccount:shop:storefront get configmaps/storefront -n shop",
     "check-access",
     "api-resources --api-group shop.example.com",
-    "export -o out -n shop deployments,coupons,roles",
+    "export --out out -n shop deployments,coupons,roles",
 ]
 WITH_STORES = [
     "get all,coupons,configmaps,nodes -n shop -o yaml --show-managed-fields",
@@ -27,7 +27,7 @@ WITH_STORES = [
     "explain coupons.spec",
     "history configmap/storefront -n shop -o yaml",
     "history configmap/gone -n shop",
-    "export -o out -n shop",
+    "export --out out -n shop",
     "diff -f changed.yaml",
 ]
 PLUGIN = {"get", "history", "who-can", "rights", "check-access", "export", "diff"}
@@ -42,7 +42,7 @@ def masked(text):
 class Sources(Commands):
     def output(self, program, line, flags):
         shutil.rmtree(self.folder / "out", ignore_errors=True)
-        prefix = "kube" if program == "keelsonctl" and line.split()[0] not in ("export", "diff") else ""
+        prefix = "kube" if program == "keelsonctl" else ""
         result = self.command(f"{program} {prefix} {line}", *flags, code=None)
         self.assertTrue(result.stdout, result.stderr)
         files = {str(path): path.read_text() for path in (self.folder / "out").rglob("*.yaml")}
@@ -50,7 +50,7 @@ class Sources(Commands):
 
     def test_table(self):
         member = self.use(Member(self, "--unsafe-no-fsync", *self.backup_flags()).start())
-        etcd, api, target = f"--endpoints={member.endpoint}", f"--kubeconfig={member.kubeconfig}", f"--target=file://{self.folder}/backups"
+        etcd, api, target = f"--endpoints={member.endpoint}", f"--kubeconfig={member.kubeconfig}", f"--backup-target=file://{self.folder}/backups"
         self.plugin("apply -f", SAMPLES)
         for line in (
             "create configmap gone",

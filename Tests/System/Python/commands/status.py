@@ -8,6 +8,7 @@ import signal
 import subprocess
 import unittest
 from datetime import datetime
+from types import SimpleNamespace
 
 from harness import PEERS, PORTS, PROGRAMS, RBAC, TIMEOUT_SECONDS, Member, named, start_cluster, until
 from support import Commands
@@ -127,16 +128,18 @@ class Store(StatusCase):
         self.assertIn("uploads fail", self.control(member, "status", code=None).stdout)
 
     def test_a_mirror_and_its_source(self):
-        _, source = self.start_etcd(PEERS / "bin/etcd")
+        etcd, source = self.start_etcd(PEERS / "bin/etcd")
         self.assertIn("it is etcd", self.command(f"keelsonctl --endpoints {source} status", code=2).stderr)
 
-        copy = self.store(*self.backup_flags())
-        mirror = self.start(PROGRAMS / "keelsonctl", f"--endpoints={source}", "mirror", copy.endpoint)
+        copy = SimpleNamespace(endpoint=f"unix://{self.folder}/copy/copy.sock")
+        self.start(
+            PROGRAMS / "keelson", "mirror", f"--source-endpoints={source}", f"--data-dir={self.folder}/copy",
+            f"--listen-metrics-urls=http://127.0.0.1:{next(PORTS)}", *self.backup_flags())
         self.report(copy, lambda report: is_healthy(report) and "mirrorLagSeconds" in report)
         self.assertRegex(self.control(copy, "status").stdout, r"Mirror: +at most \d+s behind")
 
         # The copy goes on with its backups, but they no longer show the present of the source.
-        mirror.kill()
+        etcd.kill()
         report = self.report(copy, lambda report: report["mirrorLagSeconds"] >= 3 and "restorable" in report["backups"])
         age = datetime.fromisoformat(report["time"]) - datetime.fromisoformat(report["backups"]["restorable"]["time"])
         self.assertGreaterEqual(age.total_seconds(), 3)

@@ -90,7 +90,7 @@ class Files(Case):
             words = ["-f", self.folder / "in", selection, "--prune", f"--kubeconfig={member.kubeconfig}"]
             control("apply", "-R", *words)
             assert "would delete 1 object while subfolders" in control("apply", *words, code=1)
-            assert "in/sub/b.yaml" in control("diff", *words, code=2)
+            assert "in/sub/b.yaml" in control("kube", "diff", *words, code=2)
             assert "Warning" not in control("apply", *words, "-f", self.folder / "in/sub")
             # A set never prunes what it has adopted, so the next round must create the object.
             member.must("DELETE", f"{MAPS}/b")
@@ -156,22 +156,22 @@ class Workflow(Case):
         control("snapshot", "save", self.folder / "first.db", direct[0])
         assert b"swordfish" not in (self.folder / "first.db").read_bytes()
         for target in direct, api, [f"--snapshot={self.folder}/first.db", keys]:
-            assert control("diff", *words, *target, stdin=first) == ""
-            diff = control("diff", *words, *target, stdin=second, code=1)
+            assert control("kube", "diff", *words, *target, stdin=first) == ""
+            diff = control("kube", "diff", *words, *target, stdin=second, code=1)
             assert "-  k: one\n+  k: two\n" in diff
             assert "-  k: '*** (" in diff
-        control("diff", *words, *api, stdin=second + "---\n[", code=2)
+        control("kube", "diff", *words, *api, stdin=second + "---\n[", code=2)
         assert "nothing was written" in control("apply", *words, *api, stdin=second + "---\n[", code=1)
         assert "secret/b pruned" in control("apply", *words, "--diff", *api, stdin=second)
 
         control("compaction", member.get(MAPS)["metadata"]["resourceVersion"], direct[0])
-        rollback = ["rollback", "--applyset", "shop"]
+        rollback = ["kube", "rollback", "shop"]
         assert "+  k: one" in control(*rollback, *api, stdin="n\n", code=1)
         assert member.status(f"{MAPS}/c") == 200
         control(*rollback, *api, stdin="y\n")
-        control("diff", *words, *api, stdin=first)
+        control("kube", "diff", *words, *api, stdin=first)
         control(*rollback, "--to", "2", "--yes", *direct)
-        control("diff", *words, *api, stdin=second)
+        control("kube", "diff", *words, *api, stdin=second)
         assert control(*rollback, "--list", *api).splitlines()[4].endswith("rollback to 2")
 
         member.must("DELETE", "/api/v1/namespaces/default/secrets/shop")
@@ -184,10 +184,10 @@ class Workflow(Case):
         config = self.folder / "kubeconfig"
         config.write_text(member.kubeconfig.read_text().replace("token:", "as: ann\n    token:"))
         until(lambda: member.call("GET", MAPS, headers={"Impersonate-User": "ann"})[0] == 200, "the role's rules")
-        output = control("export", "-o", self.folder / "out", f"--kubeconfig={config}")
+        output = control("kube", "export", "--out", self.folder / "out", f"--kubeconfig={config}")
         assert "(this user may not list them): all podtemplates" in output, output
         assert (self.folder / "out/default/configmaps/a.yaml").exists()
-        control("export", "-o", self.folder / "other", "-n", "kube-system", f"--kubeconfig={config}", code=1)
+        control("kube", "export", "--out", self.folder / "other", "-n", "kube-system", f"--kubeconfig={config}", code=1)
 
     def test_a_throttled_apply_says_once_why_it_waits(self):
         busy = {"message": "too much history"}

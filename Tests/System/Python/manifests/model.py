@@ -156,7 +156,7 @@ class Model(Case):
         self.check_resumed_watches(start)
 
         api = f"--kubeconfig={first.kubeconfig}"
-        control("export", "-A", "-o", self.folder / "export", api)
+        control("kube", "export", "-A", "--out", self.folder / "export", api)
         output = control("apply", "--diff", "-R", "-f", self.folder / "export", api)
         assert "\n0 created, 0 configured" in output, output
         print(dict(self.counts), len(self.seen), "reads")
@@ -167,7 +167,7 @@ class Restores(Case):
         target, moments = self.folder / "backups", []
         target.mkdir()
         member = Member(self, f"--backup-target=file://{target}").start()
-        until(lambda: run(PROGRAMS / "keelsonctl", "backup", "export", f"--target=file://{target}", self.folder / "first").returncode == 0,
+        until(lambda: run(PROGRAMS / "keelsonctl", "backup", "export", f"--backup-target=file://{target}", self.folder / "first").returncode == 0,
               "the first backup", interval=0.5)
         for version in range(6):
             must_apply(member, [config_map(f"m{number}", k=f"version-{version}") for number in range(300)])
@@ -182,8 +182,8 @@ class Restores(Case):
         counts = set()
         for step in range(16):
             moment, file = moments[0] + (moments[-2] - moments[0]) * step / 15, self.folder / f"{step}.db"
-            control("backup", "export", f"--target=file://{target}", f"--to-time={moment:%FT%T.%fZ}", file)
-            diff = control("diff", "-f", "-", f"--snapshot={file}", stdin=text(config_map(f"m{n}", k="") for n in range(300)), code=1)
+            control("backup", "export", f"--backup-target=file://{target}", f"--at={moment:%FT%T.%fZ}", file)
+            diff = control("kube", "diff", "-f", "-", f"--snapshot={file}", stdin=text(config_map(f"m{n}", k="") for n in range(300)), code=1)
             counts |= set(Counter(re.findall(r"version-\d", diff)).items())
         assert len(counts) > 1
         assert {count for _, count in counts} == {300}

@@ -75,9 +75,9 @@ class Sets(Writers):
         edit()
         check(self.apply([web("web:2"), front()]), "web:2")
         edit()
-        check(control("rollback", "--applyset=shop", "--yes", self.api), "web:1")
+        check(control("kube", "rollback", "shop", "--yes", self.api), "web:1")
 
-        control("rollback", "--applyset=shop", "--yes", "--remove-drift", self.api)
+        control("kube", "rollback", "shop", "--yes", "--remove-drift", self.api)
         self.assertEqual(self.container()["env"], [FROM_SECRET])
 
     def test_a_member_is_pruned_after_kubectl_replace(self):
@@ -117,7 +117,7 @@ class Sets(Writers):
                 self.await_next_second()
 
                 write_version(name, member)
-                control("applyset", "delete", name, "--yes", self.api)
+                control("kube", "applyset", "delete", name, "--yes", self.api)
                 self.assertEqual(self.member.get(f"{MAPS}/{name}")["data"], {"k": "theirs"})
 
     def await_next_second(self):
@@ -128,12 +128,12 @@ class Sets(Writers):
         release = [web("web:1")]
         self.apply(release)
         self.kubectl("patch", "deployment/web", "-p", PRIVILEGED)
-        status = control("applyset", "status", "shop", self.api)
+        status = control("kube", "applyset", "status", "shop", self.api)
         self.assertRegex(status, r"deployment.apps/web +changed")
         self.assertRegex(status, r"deployment.apps/web +\S*securityContext\S* +kubectl-patch")
 
         warning = r"kubectl-patch .* added \S*securityContext.*--remove-drift"
-        diff = ["diff", "-f", "-", "--applyset=shop", self.api]
+        diff = ["kube", "diff", "-f", "-", "--applyset=shop", self.api]
         self.assertRegex(control(*diff, stdin=text(release)), warning)
         self.assertRegex(control(*diff, "--remove-drift", stdin=text(release), code=1), r"\n- +privileged: true")
         self.assertRegex(self.apply(release), warning)
@@ -141,12 +141,12 @@ class Sets(Writers):
 
         self.apply(release, "--remove-drift")
         self.assertNotIn("securityContext", self.container())
-        self.assertRegex(control("applyset", "status", "shop", self.api), r"deployment.apps/web +none")
+        self.assertRegex(control("kube", "applyset", "status", "shop", self.api), r"deployment.apps/web +none")
 
     def test_a_rollback_waits_and_records_its_outcome(self):
         self.apply([config_map("settings", k="1")])
         self.apply([config_map("settings", k="2"), web("web:1")])
-        roll_back = ["rollback", "--applyset=shop", "--yes", "--wait", self.api]
+        roll_back = ["kube", "rollback", "shop", "--yes", "--wait", self.api]
         self.assertIn("1 object ready", control(*roll_back))
         # No controller runs the Deployment.
         self.assertIn("1 object did not become ready", control(*roll_back, "--timeout=1ms", code=1))
@@ -168,11 +168,11 @@ class Sets(Writers):
         self.assertRegex(self.apply(wanted, name="new", api=both, code=1), "the apply set old in default; --take-ownership")
         refusal = self.apply(wanted, "--take-ownership", name="new", api=one, code=1)
         self.assertIn("whose parent you may not get and patch", refusal)
-        self.assertIn("configmap/moving", control("applyset", "status", "old", self.api))
+        self.assertIn("configmap/moving", control("kube", "applyset", "status", "old", self.api))
 
         self.assertIn("it moves here from the apply set old", self.apply(wanted, "--take-ownership", name="new", api=both))
-        self.assertNotIn("configmap/moving", control("applyset", "status", "old", self.api))
-        control("applyset", "delete", "old", "--yes", self.api)
+        self.assertNotIn("configmap/moving", control("kube", "applyset", "status", "old", self.api))
+        control("kube", "applyset", "delete", "old", "--yes", self.api)
         self.assertEqual(self.member.get(f"{MAPS}/moving")["metadata"]["uid"], uid)
         self.assertIn("it existed before it joined", self.apply([new_base], name="new", api=both))
 
@@ -193,7 +193,7 @@ class Sets(Writers):
         # Without a server, lookup finds nothing.
         self.assertRegex(release("--is-upgrade"), "secret/login-admin.* the value of password.*" + " ".join(recipe))
         self.assertNotEqual(password(), generated)
-        control("rollback", "--applyset=login", "--yes", api)
+        control("kube", "rollback", "login", "--yes", api)
         self.assertEqual(password(), generated)
 
         self.assertNotIn("Warning", release(*recipe, "--is-upgrade", "--set=greeting=welcome"))
@@ -217,7 +217,7 @@ class Folder(Writers):
         return [subject["name"] for subject in self.member.get(collection("RoleBinding", "bank") + "/team")["subjects"]]
 
     def folder_status(self):
-        return re.findall("Folder: (.*)", control("applyset", "status", "configmap/keelson-manifests", "-n", "kube-system", self.api))[0]
+        return re.findall("Folder: (.*)", control("kube", "applyset", "status", "configmap/keelson-manifests", "-n", "kube-system", self.api))[0]
 
     def warning_events(self):
         events = self.member.get("/api/v1/namespaces/kube-system/events")["items"]

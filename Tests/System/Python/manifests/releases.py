@@ -234,7 +234,7 @@ class Releases(Case):
         self.assertEqual(actions(self.apply(*release)), {"settings": "unchanged", "migrate": "replaced"})
         # Clients of earlier releases wait for exactly these.
         assert [item["name"] for item in self.apply(*release)["objects"]] == ["configmap/settings", "job.batch/migrate"]
-        assert control("rollback", "--applyset=shop", "--list", self.api).split()[:5] == ["VERSION", "TIME", "USER", "OBJECTS", "CHANGE"]
+        assert control("kube", "rollback", "shop", "--list", self.api).split()[:5] == ["VERSION", "TIME", "USER", "OBJECTS", "CHANGE"]
 
     def test_a_prune_without_space_skips_hooks(self):
         release = [config_map("settings"), hook(job("migrate", "i"), "pre-upgrade")]
@@ -387,7 +387,7 @@ class Releases(Case):
         code, output = self.wait_while_stopped([order("False")], self.api, lambda: self.apply(order("True")))
         self.assertEqual((code, self.outcomes()), (0, ["unknown", "unknown"]))
         assert "version 1 is not recorded as ready" in output
-        assert "order.example.test/own" in control("applyset", "status", "shop", self.api)
+        assert "order.example.test/own" in control("kube", "applyset", "status", "shop", self.api)
 
     def test_a_crd_that_is_not_served_keeps_its_objects(self):
         others = [manifest("Namespace", "team"), manifest("Order", "own")]
@@ -420,7 +420,7 @@ class Releases(Case):
         words = ["apply", "-f", "-", "-n", "kube-public", "--applyset=wide", "--wait", self.api]
         assert "--allow-other-namespaces" in control(*words, stdin=chart, code=1)
         control(*words, "--allow-other-namespaces", stdin=chart)
-        status = json.loads(control("applyset", "status", "wide", "-A", "-o", "json", self.api))
+        status = json.loads(control("kube", "applyset", "status", "wide", "-A", "-o", "json", self.api))
         assert (status["namespace"], status["outcome"]) == ("kube-public", "ready")
         assert [member["namespace"] for member in status["members"]] == ["kube-public", "kube-system"]
 
@@ -593,7 +593,7 @@ class Releases(Case):
         self.roll_back(2)
         self.apply(manifest("Order", "large", size=9), manifest("Order", "hidden", "kube-system", note="n"), query="")
 
-        output = control("diff", "-f", "-", self.api, stdin=text([narrow]), code=1)
+        output = control("kube", "diff", "-f", "-", self.api, stdin=text([narrow]), code=1)
         assert "order.example.test/hidden in kube-system loses note" in output
         assert "order.example.test/large in default becomes invalid: size" in output
         self.grant("ann", "get patch", "customresourcedefinitions", None)
@@ -631,19 +631,19 @@ class Releases(Case):
             self.member.must("DELETE", path)
 
         for target in self.targets:
-            self.assertRegex(control("applyset", "list", "-A", target), r"default +shop +1 +not waited for +7 .*\n.*configmap/shop-data")
-            members = json.loads(control("applyset", "status", "shop", "-o", "json", target))["members"]
+            self.assertRegex(control("kube", "applyset", "list", "-A", target), r"default +shop +1 +not waited for +7 .*\n.*configmap/shop-data")
+            members = json.loads(control("kube", "applyset", "status", "shop", "-o", "json", target))["members"]
             assert {member["name"]: member["drift"] for member in members if member["drift"] != "none"} == {
                 "changed": "changed", "missing": "missing", "done": "ignored"}
-            assert "configmap/changed pruned (dry run)" in control("applyset", "delete", "shop", target, stdin="n\n", code=1)
-        assert "waiting: not complete" in control("applyset", "status", "shop", self.api)
+            assert "configmap/changed pruned (dry run)" in control("kube", "applyset", "delete", "shop", target, stdin="n\n", code=1)
+        assert "waiting: not complete" in control("kube", "applyset", "status", "shop", self.api)
 
-        assert "2 pruned; apply set shop deleted\n" in control("applyset", "delete", "shop", self.api, stdin="y\n")
+        assert "2 pruned; apply set shop deleted\n" in control("kube", "applyset", "delete", "shop", self.api, stdin="y\n")
         for path in f"{MAPS}/adopted", f"{MAPS}/kept", CRD:
             assert not self.member.get(path)["metadata"].get("labels")
         self.member.get(f"{ORDERS}/theirs")
-        assert "there is no apply set" in control("applyset", "delete", "shop", "--yes", self.api, code=1)
-        control("applyset", "delete", "configmap/shop-data", "--yes", self.targets[1])
+        assert "there is no apply set" in control("kube", "applyset", "delete", "shop", "--yes", self.api, code=1)
+        control("kube", "applyset", "delete", "configmap/shop-data", "--yes", self.targets[1])
         assert control("get", "--prefix", "/keelson/kubernetes/applysets/", self.targets[1]) == ""
 
 

@@ -182,7 +182,7 @@ class RecoveredSets(Case):
         for item in maps:
             item["metadata"]["ownerReferences"] = [{"apiVersion": "v1", "kind": "ConfigMap", "name": "owner", "uid": owner["uid"]}]
         control("apply", "-f", "-", "--applyset=s", direct, stdin=text(maps))
-        control("applyset", "status", "s", direct)
+        control("kube", "applyset", "status", "s", direct)
         for name in ["owner", *(item["metadata"]["name"] for item in maps)]:
             member.must("DELETE", f"{MAPS}/{name}")
         assert "21 objects recovered" in control("kube", "recover", "configmap/owner", "--yes", direct)
@@ -217,7 +217,7 @@ class RecoveredSets(Case):
             maps = collection("ConfigMap", namespace)
             record(namespace, "a")
             assert member.status(f"{maps}/b") == 404
-            control("rollback", "--applyset=s", "-n", namespace, "--to=1", "--yes", api)
+            control("kube", "rollback", "s", "-n", namespace, "--to=1", "--yes", api)
             assert member.status(f"{maps}/b") == 200
 
 

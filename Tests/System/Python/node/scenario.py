@@ -242,7 +242,7 @@ def restore(site: Site) -> None:
     for member in site.cluster.members:
         member.kill()
         shutil.rmtree(member.data)
-    site.cluster.restore(f"--timeline={timeline}", f"--to-revision={revision}")
+    site.cluster.restore(f"--timeline={timeline}", f"--revision={revision}")
     site.cluster.start()
     release_manager_lease()
     for daemon in controllers:

@@ -1,4 +1,4 @@
-"""keelsonctl export, through the etcd API and with each kind of kubeconfig."""
+"""keelsonctl kube export, through the etcd API and with each kind of kubeconfig."""
 
 import itertools
 import json
@@ -23,7 +23,7 @@ class Exports(Case):
 
     def export(self, *words: Word, error: str = "") -> dict[str, str]:
         self.out = self.folder / f"out{next(self.numbers)}"
-        self.result = self.control("export", "-o", self.out, *words)
+        self.result = self.control("kube", "export", "--out", self.out, *words)
         self.assertEqual(self.result.returncode != 0, bool(error), self.result.stderr)
         self.assertIn(error, self.result.stderr)
         return {str(path.relative_to(self.out)): path.read_text() for path in self.out.rglob("*") if path.is_file()}
@@ -53,7 +53,7 @@ class Exports(Case):
         self.assertNotRegex("".join(files.values()), r"uid|resourceVersion|managedFields|\nstatus|clusterIP: \d")
         self.assertIn("clusterIP: None", files["default/services/headless.yaml"])
         self.assertEqual((self.out / "default/secrets/s.yaml").stat().st_mode & 0o777, 0o600)
-        self.assertIn("is not empty", self.control("export", "-o", self.out).stderr)
+        self.assertIn("is not empty", self.control("kube", "export", "--out", self.out).stderr)
 
         for target in [member, Member(self, name="other").start()]:
             self.member = target

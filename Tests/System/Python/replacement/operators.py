@@ -95,14 +95,14 @@ class Operators(Case):
 
         # Both sides of a diff have passed the webhook.
         changed = json.dumps(thing("t6", "v2", {"id": "new"}))
-        diff = run(PROGRAMS / "keelsonctl", "diff", "-f", "-", "--kubeconfig", self.member.kubeconfig, stdin=changed).stdout
+        diff = run(PROGRAMS / "keelsonctl", "kube", "diff", "-f", "-", "--kubeconfig", self.member.kubeconfig, stdin=changed).stdout
         self.assertRegex(diff, r"\n\+ +id: new")
         self.assertRegex(diff, r"\n +converted:")
 
         # A write of this one would pass the webhook, which adds its label.
         self.member.must("DELETE", f"{things()}/old")
         access = ["--kubeconfig", self.member.kubeconfig]
-        must_run(PROGRAMS / "keelsonctl", "export", "things", "-o", self.folder / "export", *access)
+        must_run(PROGRAMS / "keelsonctl", "kube", "export", "things", "--out", self.folder / "export", *access)
         self.assertIn("70 unchanged", must_run(PROGRAMS / "keelsonctl", "apply", "-R", "-f", self.folder / "export", *access))
 
     def test_parameters_are_converted_together(self):

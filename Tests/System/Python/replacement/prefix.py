@@ -39,7 +39,7 @@ class Prefix(Case):
         must_run(*control, "kube", "recover", "secret", "first", "--yes", keys)
         self.assertEqual(api.get(f"{SECRETS}/first")["data"], {"a": "b25l"})
 
-        self.assertIn("2 objects", must_run(*control, "export", "-o", self.folder / "out", "--include-secrets", keys))
+        self.assertIn("2 objects", must_run(*control, "kube", "export", "--out", self.folder / "out", "--include-secrets", keys))
         self.assertIn("only the objects under /registry", run(*control, "kube", "preflight", keys).stdout)
         rotated = encryption(self.folder / "rotated", ["secrets"], "b", "a")
         self.assertIn("2 values rewritten", must_run(*control, "kube", "reencrypt", rotated))

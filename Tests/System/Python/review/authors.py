@@ -145,7 +145,7 @@ class Model(Case):
 
     def check_restore(self):
         restored = Member(self, "--unsafe-no-fsync", name="restored")
-        must_run(PROGRAMS / "keelsonctl", "backup", "restore", f"--target=file://{self.folder}/target", f"--data-dir={restored.data}")
+        must_run(PROGRAMS / "keelsonctl", "backup", "restore", f"--backup-target=file://{self.folder}/target", f"--data-dir={restored.data}")
         restored.start()
         for name in filter(self.exists, self.versions):
             [item] = restored.get(f"{HISTORY}namespace=default&resource=configmaps&name={name}")["items"]
@@ -231,7 +231,7 @@ class Commands(Case):
         self.assertEqual(self.history("--user", "ann", admin), [])
         self.assertEqual(self.history("--user", "ann", "--from-backups", admin), changes)
         self.assertEqual(self.history("--user", "ann", "--since", "1h", admin), changes)
-        self.assertEqual(self.history("--user", "ann", f"--target=file://{self.folder}/target"), changes)
+        self.assertEqual(self.history("--user", "ann", f"--backup-target=file://{self.folder}/target"), changes)
         text = cluster.ctl("kube", "history", "secret/db", "--from-backups", admin)
         self.assertEqual(re.findall(r"Z, by (.*)", text), authors)
         self.assertIn("+  password: '***", text)

@@ -105,7 +105,7 @@ class Console(BrowserCase):
                      manifest("Secret", named("bank", stringData={"password": VALUE + rate}))]
             file.write_text("\n---\n".join(map(json.dumps, items)))
             cluster.ctl("apply", "-f", file, "--wait", *words)
-        cluster.ctl("rollback", "--yes", *words)
+        cluster.ctl("kube", "rollback", "--yes", *words)
         cluster.must("PATCH", core("configmaps/taxes"), {"data": {"rate": "zero"}})
 
         page.go("#/sets")
@@ -220,7 +220,7 @@ class Console(BrowserCase):
         snapshot = self.folder / "state.db"
         self.cluster.ctl("snapshot", "save", snapshot)
         self.cluster.must("DELETE", core("configmaps/storefront", "shop"))
-        opened = self.start(PROGRAMS / "keelson", "open", snapshot, "--", PROGRAMS / "keelsonctl", "ui", "--port=0")
+        opened = self.start(PROGRAMS / "keelson", "open", snapshot, "--", PROGRAMS / "keelsonctl", "kube", "ui", "--port=0")
         self.addCleanup(opened.stop)
         opened.wait_until(lambda: "Ctrl-C" in opened.log.read_text())
 
@@ -333,9 +333,9 @@ class Console(BrowserCase):
         overrides = [server, f"--token={cluster.token}", "--as=bob", "--as-group=system:masters"]
 
         for words, variable, author in [
-            ([programs / "keelsonctl", "ui", f"--kubeconfig={os.path.relpath(config)}"], elsewhere, "kubernetes-admin"),
+            ([programs / "keelsonctl", "kube", "ui", f"--kubeconfig={os.path.relpath(config)}"], elsewhere, "kubernetes-admin"),
             ([plugin, "ui"], config, "kubernetes-admin"),
-            ([programs / "keelsonctl", "ui"], f"{empty}:{config}", "kubernetes-admin"),
+            ([programs / "keelsonctl", "kube", "ui"], f"{empty}:{config}", "kubernetes-admin"),
             ([plugin, "ui", *overrides], elsewhere, "bob"),
         ]:
             config.write_text(json.dumps(admin))

@@ -46,7 +46,7 @@ class Formats(Case):
         self.assertIn("budget of 1.0 KiB", cluster.attempt("put", "/tenant/k", "v" * 2000).stderr)
         self.assertEqual([item["author"] for item in cluster.get(f"{HISTORY}&name=settings")["items"]], [
             {"user": "kubernetes-admin", "manager": "second"}, {"user": "ann", "impersonator": "kubernetes-admin", "manager": "first"}])
-        archived = cluster.ctl("kube", "history", "configmap/gone", f"--target=file://{self.folder}/target")
+        archived = cluster.ctl("kube", "history", "configmap/gone", f"--backup-target=file://{self.folder}/target")
         self.assertRegex(archived, r"created, .*, by kubernetes-admin \(first\)\n\n.* deleted, .*, by kubernetes-admin \(cleaner\)\n")
 
 

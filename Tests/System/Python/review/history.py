@@ -1,4 +1,4 @@
-"""The routes for history, search and health, and the guards of `keelsonctl ui`."""
+"""The routes for history, search and health, and the guards of `keelsonctl kube ui`."""
 
 import base64
 import json
@@ -126,7 +126,7 @@ class History(Case):
     def test_console_guards(self):
         cluster = Cluster(self)
         cluster.create(core("secrets"), SECRET)
-        console = self.start(PROGRAMS / "keelsonctl", "ui", "--port=0", f"--kubeconfig={cluster.kubeconfig}")
+        console = self.start(PROGRAMS / "keelsonctl", "kube", "ui", "--port=0", f"--kubeconfig={cluster.kubeconfig}")
         host, token = until(lambda: re.search(r"http://(127.0.0.1:\d+)/#token=(\w+)\n", console.log.read_text()), "the URL").groups()
 
         def call(path, method="GET", **headers):

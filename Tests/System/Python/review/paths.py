@@ -250,7 +250,7 @@ class Paths(Case):
         rules = [rule("get list", "pods nodes namespaces"), rule("get", "planets", "example.test"), rule("impersonate", "users")]
         cluster.create(rbac("roles"), named("wide", rules=[*rules, rule("bind get", "clusterroles", GROUP)]))
         wide = manifest("RoleBinding", binding("wide", "wide", "ann"))
-        summary = cluster.attempt("diff", "-f", cluster.write(wide)).stdout
+        summary = cluster.attempt("kube", "diff", "-f", cluster.write(wide)).stdout
         cluster.create(rbac("rolebindings", "default"), wide)
         rows = [(row["resource"], row["verbs"]) for row in cluster.report("rights", "ann")["items"]]
         self.assertEqual(rows, [("namespaces", ["get"]), ("pods", ["get", "list"]), (f"clusterroles.{GROUP}", ["bind"])])
@@ -264,7 +264,7 @@ class Paths(Case):
 
         def summary(kind, body, namespace=None):
             path = cluster.write(manifest(kind, body | {"metadata": body["metadata"] | {"namespace": namespace}}))
-            return [line for line in cluster.attempt("diff", "-f", path).stdout.splitlines() if line.startswith("#")]
+            return [line for line in cluster.attempt("kube", "diff", "-f", path).stdout.splitlines() if line.startswith("#")]
 
         self.assertRegex(
             summary("RoleBinding", binding("b", "edit", "ann"), "cd")[0], "^# User ann can become cluster-admin: .*cd/deployer"
@@ -297,7 +297,7 @@ class Paths(Case):
             "User bob loses get nodes": [extra | {"rules": [rule("get", "pods")]}],
         }.items():
             for source in [], [f"--kubeconfig={cluster.kubeconfig}"]:
-                result = cluster.attempt("diff", "-f", cluster.write(*objects), *source)
+                result = cluster.attempt("kube", "diff", "-f", cluster.write(*objects), *source)
                 self.assertIn(f"# {line}", result.stdout, result.stderr)
 
     def test_diff_of_an_idle_workload(self):
@@ -306,11 +306,11 @@ class Paths(Case):
         cluster.grant("ann", rule("create", "pods/exec"), namespace="default")
         web = deployment(pod_spec("s"))
         web["spec"]["replicas"] = 0
-        self.assertIn("# User ann can become", cluster.attempt("diff", "-f", cluster.write(web, *ann_may("get", "services"))).stdout)
+        self.assertIn("# User ann can become", cluster.attempt("kube", "diff", "-f", cluster.write(web, *ann_may("get", "services"))).stdout)
         cluster.create(apps("deployments", "default"), web)
         for replicas in 0, 1:
             web["spec"] |= {"replicas": replicas, "minReadySeconds": 1}
-            summary = cluster.attempt("diff", "-f", cluster.write(web, *ann_may("get", "services"))).stdout
+            summary = cluster.attempt("kube", "diff", "-f", cluster.write(web, *ann_may("get", "services"))).stdout
             self.assertEqual("# User ann can become cluster-admin" in summary, replicas > 0, summary)
 
     def test_gate(self):

@@ -52,7 +52,7 @@ class Sources(Case):
         url = f"file://{self.folder}/target"
         self.cluster = Cluster(self, f"--backup-target={url}", "--backup-upload-interval=20ms", "--backup-drill=false", *flags)
         self.api, self.etcd = f"--kubeconfig={self.cluster.kubeconfig}", f"--endpoints={self.cluster.endpoint}"
-        self.target = f"--target={url}"
+        self.target = f"--backup-target={url}"
         until(lambda: list(self.folder.glob("target/*/*/*.json")), "a full backup")
 
     def sources(self):

@@ -74,7 +74,7 @@ class Reports(Case):
         )
 
         def effects(*words):
-            result = cluster.attempt("diff", *words)
+            result = cluster.attempt("kube", "diff", *words)
             self.assertEqual(result.returncode, 1, result.stderr)
             return [line for line in result.stdout.splitlines() if line.startswith("#")]
 

@@ -144,7 +144,7 @@ class Undoing(Case):
         self.start_member(f"--backup-target={target}", "--backup-upload-interval=20ms", "--backup-drill=false")
         snapshot = self.folder / "before.db"
         self.cluster.ctl("snapshot", "save", snapshot)
-        for source in ["--from-backups", "--author=ann", self.api], [f"--target={target}"], [f"--snapshot={snapshot}"]:
+        for source in ["--from-backups", "--author=ann", self.api], [f"--backup-target={target}"], [f"--snapshot={snapshot}"]:
             archive_and_compact([self.cluster])
             period = [] if "snapshot" in source[0] else [self.since()]
             self.accident()

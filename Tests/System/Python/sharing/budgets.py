@@ -116,8 +116,8 @@ class Budgets(Case):
             must_run(*control, endpoint, "del", "/t/2")
         must_run(*control, etcd, "snapshot", "save", self.folder / "etcd.db")
 
-        offline = groups(must_run(PROGRAMS / "keelsonctl", "usage", "--snapshot", self.folder / "etcd.db", "-o", "json"))
-        live = groups(must_run(*control, keelson, "usage", "-o", "json"))
+        offline = groups(must_run(PROGRAMS / "keelsonctl", "kube", "usage", "--snapshot", self.folder / "etcd.db", "-o", "json"))
+        live = groups(must_run(*control, keelson, "kube", "usage", "-o", "json"))
         self.assertEqual([(name, group["keys"]) for name, group in offline.items()][::5], [("resource pods", 2), ("prefix /t/", 1)])
         history = {name: group.pop("historyBytes") for name, group in live.items()}
         self.assertIn(history["namespace a"], range(900, 1_000))
@@ -133,7 +133,7 @@ class Budgets(Case):
         for number in range(2):
             cluster.create(core("configmaps", "quiet"), config_map(f"m{number}", 200_000))
         self.assertEqual(cluster.ctl("alarm", "list"), "")
-        self.assertIn("Warning: resource configmaps in namespace shop takes", cluster.attempt("usage").stderr)
+        self.assertIn("Warning: resource configmaps in namespace shop takes", cluster.attempt("kube", "usage").stderr)
 
         cluster.must("DELETE", f"{NAMESPACES}/shop")
         until(lambda: cluster.status(f"{NAMESPACES}/shop") == 404, "the deletion")

@@ -95,7 +95,7 @@ class Flood(Case):
             errors = [str(result[1]) for result in results if result[0] >= 300]
             self.assertLess((len(results) - len(errors)) * SIZE, QUOTA)
             self.assertEqual([error for error in errors if f"{group} uses" not in error], [])
-            report = json.loads(must_run(*control, "usage", "-o", "json"))
+            report = json.loads(must_run(*control, "kube", "usage", "-o", "json"))
             self.assertEqual([each["name"] for each in report["groups"] if each.get("dominant")], [group])
             # These are the two conditions of the alert KeelsonGroupFillsStore.
             dominant = f'keelson_storage_dominant{{group="{group}"}}'

@@ -239,13 +239,13 @@ class Applies(Limits):
         objects = [config_map(name, size, finalizers=FINALIZERS[: name.startswith("held")]) for name, size in sizes.items()]
         file = self.cluster.write(*(manifest("ConfigMap", each) for each in objects))
         words = ["-f", file, "-n", "shop", *(["--applyset=set", "--prune"] if as_set else []), *self.ways[way]]
-        predicted = self.cluster.attempt("diff", *words)
+        predicted = self.cluster.attempt("kube", "diff", *words)
         result = self.cluster.attempt("apply", *words)
         self.assertEqual(predicted.returncode > 1, result.returncode != 0, predicted.stderr + result.stderr)
         return f"{'refused' if result.returncode else 'applied'}: {result.stderr}"
 
     def usage(self) -> dict[str, int]:
-        report = json.loads(self.cluster.ctl("usage", "-n", "shop", "-o", "json"))
+        report = json.loads(self.cluster.ctl("kube", "usage", "-n", "shop", "-o", "json"))
         return {group.get("resource", "all"): group["bytes"] for group in report["groups"]}
 
     def test_versions_count_for_their_namespace(self) -> None:
@@ -264,7 +264,7 @@ class Applies(Limits):
         self.assertEqual(self.cluster.status(f"{MAPS}?dryRun=All", "POST", config_map("more", 40_000)), 403)
         self.assertEqual(self.cluster.status(f"{MAPS}/c?dryRun=All", "PATCH", annotation(0, 40_000)), 403)
         self.cluster.must("PATCH", f"{MAPS}/c?dryRun=All", annotation(0))
-        self.cluster.ctl("rollback", "--applyset=set", "-n", "shop", "--yes", *self.ways["Kubernetes API"])
+        self.cluster.ctl("kube", "rollback", "set", "-n", "shop", "--yes", *self.ways["Kubernetes API"])
         self.assertEqual(self.cluster.status(f"{MAPS}/b"), 200)
         self.assertLessEqual(self.usage()["all"], 100 * 1024)
 
@@ -276,7 +276,7 @@ class Applies(Limits):
         self.assertIn("a rollback returns to version 2", self.apply({"web": 1, "database": 1}))
 
         set_budget(self.cluster, "1Mi")
-        self.cluster.ctl("rollback", "--applyset=set", "-n", "shop", "--yes", *self.ways["Kubernetes API"])
+        self.cluster.ctl("kube", "rollback", "set", "-n", "shop", "--yes", *self.ways["Kubernetes API"])
         self.assertEqual(titles(self.cluster.get(MAPS)["items"]), ["shop/database", "shop/extra", "shop/web"])
 
     def test_full_store(self) -> None:
@@ -329,7 +329,7 @@ class History(Limits):
         self.assertEqual(response.status, 429)
         self.assertEqual(response.headers["Retry-After"], "1")
         self.assertRegex(response.content["message"], r"namespace shop has \S+ .iB of history")
-        self.assertIn("resource configmaps in namespace shop writes a large part", cluster.attempt("usage").stderr)
+        self.assertIn("resource configmaps in namespace shop writes a large part", cluster.attempt("kube", "usage").stderr)
         self.assertRegex(cluster.etcd("/metrics").content, r'keelson_storage_history_ratio{group="namespace shop"} 0\.[45]')
 
         cluster.create(LEASES, named("lock", spec={"holderIdentity": "a" * 2_000}))
@@ -344,7 +344,7 @@ class History(Limits):
         cluster.restart()
         recovery = cluster.attempt("kube", "recover", "configmap/state", "-n", "shop", "--yes", "--force")
         self.assertIn("Do not compact", recovery.stderr)
-        report = json.loads(cluster.ctl("usage", "--by", "history", "-o", "json"))
+        report = json.loads(cluster.ctl("kube", "usage", "--by", "history", "-o", "json"))
         self.assertEqual(report["groups"][0]["name"], "namespace shop")
         self.assertEqual(cluster.status(MAPS, "POST", config_map("state", 100_000)), 429)
         return cluster

@@ -105,7 +105,7 @@ class Partial(Case):
         self.assertNotIn("omitted", self.ann.get(f"{OWN}/history?namespace=a"))
 
         for verb in ["diff", "apply"]:
-            result = self.command(verb, "-f", cluster.write(maps("a", "new")), "--prune", "-l", "!tier")
+            result = self.command("kube", verb, "-f", cluster.write(maps("a", "new")), "--prune", "-l", "!tier")
             self.assertNotEqual(result.returncode, 0)
             self.assertIn("cannot list", result.stderr)
 
@@ -130,7 +130,7 @@ class Partial(Case):
         ]:
             self.expect(500, FAILURE, "GET", path)
         self.expect(500, FAILURE, "POST", f"{OWN}/apply", maps("b", "new"))
-        for words in [["kube", "history", "--since=1h"], ["export", "configmaps", "-A", "-o", self.folder / "export"]]:
+        for words in [["kube", "history", "--since=1h"], ["kube", "export", "configmaps", "-A", "--out", self.folder / "export"]]:
             result = self.command(*words)
             self.assertNotEqual(result.returncode, 0, words)
             self.assertIn(FAILURE, result.stderr)

@@ -42,7 +42,7 @@ class Visible(Case):
         output, errors = cluster.kubectl("get", "configmaps", "-A", "--no-headers", "--chunk-size=3")
         self.assertEqual(["/".join(line.split()[:2]) for line in output.splitlines()], VISIBLE)
         self.assertIn("Warning: the result is filtered", errors)
-        _, errors = cluster.kubectl("keelson", "export", "configmaps", "-A", "-o", str(self.folder / "export"))
+        _, errors = cluster.kubectl("keelson", "export", "configmaps", "-A", "--out", str(self.folder / "export"))
         self.assertIn("left out (those outside the namespaces in which you have access): configmaps", errors)
         self.assertIn("cannot impersonate", cluster.kubectl("keelson", "usage", "-n", "a", "--as", "bob")[1])
         self.assertEqual(cluster.kubectl("get", "namespaces", "-o", "name")[0], "namespace/a\nnamespace/a-b\n")
