@@ -76,9 +76,6 @@ struct RunCommand: AsyncParsableCommand {
       throw ValidationError("--keep: with --output and --only")
     }
     for name in selection {
-      if let gone = Bench.replacements.first(where: { name.hasPrefix($0.key) }) {
-        throw ValidationError("--only: \(gone.key) is no longer measured; use \(gone.value)")
-      }
       guard Bench.workloads.contains(where: { name.hasPrefix($0.id) }) else {
         throw ValidationError("--only: there is no \(name)")
       }

@@ -103,11 +103,4 @@ struct ReportTests {
     #expect(!bench.wants("put-256-10x10") && !bench.wants("get-linearizable-1x1"))
     #expect(!bench.hasTime)
   }
-
-  @Test("a name that is no longer measured is answered with its replacement")
-  func replacedName() {
-    let arguments = ["--keelson", "k", "--etcd", "e", "--only", "txn-update-1x1"]
-    let error = #expect(throws: (any Error).self) { try RunCommand.parse(arguments) }
-    #expect(error.map(RunCommand.message)?.contains("drive --kind update") == true)
-  }
 }

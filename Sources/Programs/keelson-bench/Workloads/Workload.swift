@@ -18,23 +18,4 @@ extension Bench {
     PutWorkload(), GetWorkload(), SizeWorkload(), KubernetesWorkload(), EncryptionWorkload(),
     ClusterWorkload(), SlowDiskWorkload(), BackupWorkload(),
   ]
-
-  /// The names that `--only` took in earlier releases, and what measures or checks their subject now.
-  static let replacements: KeyValuePairs<String, String> = [
-    "transport": "`--only get-serializable`",
-    "latency": "`--only put-1k-1x1`",
-    "range": "`--only kubernetes`, which lists and pages",
-    "txn": "`keelson-bench drive --kind update`",
-    "mixed": "`--only cluster-nodes`",
-    "watch": "`keelson-bench drive --kind watch`",
-    "lease": "`keelson-bench drive --kind renew`",
-    "security": "`--only kubernetes`, whose clients use TLS and certificates",
-    "compaction": "`keelsonctl check perf` while `keelsonctl compaction` runs",
-    "neighbours": "`scripts/bench/overload`",
-    "import": "`scripts/bench/manifests`",
-    "idle": "the metric `process_cpu_seconds_total` of an idle member",
-    "cluster-join": "`keelsonctl check perf` while a member joins",
-    "stress": "`make test-long FILTER=SmallMemoryTests`",
-    "growth": "`--only size`, and `keelsonctl check datascale`",
-  ]
 }
