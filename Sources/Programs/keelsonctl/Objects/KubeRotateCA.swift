@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonClient
+internal import KeelsonHTTPTransport
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonSerialization
@@ -57,7 +58,7 @@ struct KubeRotateCA: AsyncParsableCommand {
 
     if finish {
       // Listeners check the certificates of open connections at this interval.
-      try await Task.sleep(for: .seconds(Limits.certificateCheckSeconds))
+      try await Task.sleep(for: .seconds(TransportLimits.certificateCheckSeconds))
       Output.write(
         "The old CA is retired. Its certificates are no longer accepted, and their connections are closed.\n"
       )
