@@ -115,10 +115,10 @@ struct BackupGuard: Sendable {
   private func restoreCommand(_ backups: StartCheck.Backups, in place: Place) -> String {
     let options: [(String, String?)] = [
       ("--backup-target", url(of: place)),
-      ("--backup-key-file", place == .target ? flags.archive?.keyFile.map(absolutePath) : nil),
+      ("--backup-key-file", place == .target ? flags.archive?.keyFile?.absolutePath : nil),
       ("--timeline", backups.hasOtherTimelines ? "\(backups.timeline)" : nil),
-      ("--data-dir", absolutePath(settings.member.dataDirectory)),
-      ("--wal-dir", settings.member.logDirectory.map(absolutePath)),
+      ("--data-dir", settings.member.dataDirectory.absolutePath),
+      ("--wal-dir", settings.member.logDirectory?.absolutePath),
     ]
     let words = options.compactMap { flag, value in value.map { "\(flag) \(ShellWord.quoted($0))" }
     }

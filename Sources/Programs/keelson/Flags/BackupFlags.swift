@@ -1,4 +1,5 @@
 internal import KeelsonArchive
+internal import KeelsonCommandRuntime
 internal import KeelsonEncryption
 internal import KeelsonJobObjects
 internal import KeelsonJobs
@@ -45,7 +46,7 @@ struct BackupFlags {
     // Without syncs, the store is one for tests, such as envtest's.
     let isLocal = named.isEmpty && !values.flag("unsafe-no-fsync")
     self.target = target
-    localPath = LocalArchive.path(in: absolutePath(member.dataDirectory))
+    localPath = LocalArchive.path(in: member.dataDirectory.absolutePath)
     startsNewStore = values.flag("new-store")
     for flag in Self.targetFlags + (isLocal ? [] : Self.archiveFlags)
     where values.isGiven(flag) && !values.text(flag).isEmpty && target.isEmpty {

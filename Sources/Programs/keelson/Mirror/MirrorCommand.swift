@@ -1,5 +1,6 @@
 internal import Glibc
 internal import KeelsonClient
+internal import KeelsonCommandRuntime
 internal import KeelsonEtcdAPI
 internal import KeelsonLinuxEnvironment
 internal import Logging
@@ -73,7 +74,7 @@ struct MirrorCommand {
       try read(argument, &rest)
     }
 
-    // With the settings of `keelsonctl mirror`, a unit's default would replace the copy by another store.
+    // With the settings of release 0.4.0's separate mirror, a unit's default would replace the copy by another store.
     if let former = environment["KEELSONCTL_ENDPOINTS"], let inherited, former != inherited,
       source["source-endpoints"] == inherited
     {
@@ -125,7 +126,7 @@ struct MirrorCommand {
         description: "--backup-target is required, such as s3://BUCKET/PREFIX or file:///PATH")
     }
 
-    let folder = "unix://" + absolutePath(given.text("data-dir"))
+    let folder = "unix://" + given.text("data-dir").absolutePath
     let socket = folder + "/copy.sock"
     guard socket.utf8.count <= Self.socketURLBytesMax, !socket.contains(",") else {
       throw FlagError(
