@@ -10,6 +10,8 @@ package struct ManifestSearch: Sendable {
     package var message: String
     /// Whether a system call failed, as opposed to a folder that cannot be applied.
     package var isInputOutput = false
+    /// Whether a folder has no manifests, as far as it was searched.
+    package var isEmptyFolder = false
 
     package init(reading path: String) {
       (message, isInputOutput) = ("\(path): \(SourceError.lastError.message)", true)
@@ -43,8 +45,11 @@ package struct ManifestSearch: Sendable {
     var visited: Set<[UInt]> = []
     let found = try list(folder, depth: 1, &visited)
     if !found.isEmpty || allowsNoFiles { return found }
-    throw Failure(
+
+    var failure = Failure(
       "\(folder): no file in the folder ends in \(Self.endings.joined(separator: ", "))")
+    failure.isEmptyFolder = true
+    throw failure
   }
 
   /// Returns the files of a folder that only a recursive search finds, unless this is one.

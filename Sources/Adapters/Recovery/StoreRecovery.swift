@@ -223,6 +223,7 @@ package struct StoreRecovery {
     let period = await searchedPeriod(
       of: origin, hint: ". For an older deletion, add \(olderStates)")
     return "\(source) has no deletion of \(title)\(place)\(period)."
-      + " For an earlier state of a live object, add --at or --revision"
+      + " For an earlier state of a live object, add --at or --revision."
+      + " Otherwise check the name and the namespace: 'history --since 1h' lists recent changes"
   }
 }

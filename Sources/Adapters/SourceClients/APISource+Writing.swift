@@ -53,6 +53,8 @@ extension APISource {
     if status == 200 || response["summary"] != nil { return response }
 
     try await requireKeelson(for: String(path), after: status)
-    throw SourceFailure(String(response.string("message", or: "unexpected response \(status)")))
+    throw SourceFailure(
+      String(response.string("message", or: "unexpected response \(status)")),
+      reason: String(response.string("reason")))
   }
 }

@@ -224,5 +224,6 @@ extension StoreFailure {
     let isRefusal = [.invalidArgument, .resourceExhausted, .unknown].contains(error.code)
     self.init(ByteString(error.message), isFinal: !isRefusal)
     isRequestTooLarge = error.isRequestTooLarge
+    cause = error
   }
 }

@@ -1,3 +1,4 @@
+package import KeelsonHTTPTransport
 public import KeelsonPrimitives
 
 /// The error of a failed call.
@@ -51,6 +52,8 @@ public struct KeelsonError: Error, Sendable, Hashable, CustomStringConvertible {
   /// }
   /// ```
   public var outcome: Outcome
+  /// For `.connectionFailed`: the reason for each endpoint. Equality ignores this property.
+  package var connectionErrors: [String: TransportError] = [:]
 
   /// Creates an error whose outcome is derived from its code.
   public init(

@@ -211,7 +211,9 @@ package actor APIClient {
     do throws(TransportError) { return try result.get() } catch {
       let isUncertain = request.method != "GET" && (error.code == .timeout || error.code == .closed)
       let outcome = isUncertain ? "; the request may have been applied" : ""
-      throw ConnectionError(.connection, "\(access.server.authority): \(error)\(outcome)")
+      throw ConnectionError(
+        .connection, "\(access.server.authority): \(error)\(outcome)",
+        cause: error == .otherName ? .certificateForOtherName : nil)
     }
   }
 

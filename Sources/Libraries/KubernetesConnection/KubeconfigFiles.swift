@@ -59,8 +59,8 @@ package struct KubeconfigFiles {
     Set(files.flatMap { $0.root.list("\(kind)s") }.compactMap { $0.setting("name") }).sorted()
   }
 
-  func failure(_ reason: String) -> ConnectionError {
-    ConnectionError(.other, "\(name): \(reason)")
+  func failure(_ reason: String, cause: ConnectionError.Cause? = nil) -> ConnectionError {
+    ConnectionError(.other, "\(name): \(reason)", cause: cause)
   }
 
   /// Returns the cluster, context or user of a name, with its paths resolved against its file's folder.
@@ -72,7 +72,8 @@ package struct KubeconfigFiles {
       let folder = path.lastIndex(of: "/").map { ByteString(String(path[...$0])) } ?? ""
       return Self.resolved(first[ByteString(kind)] ?? .emptyObject, in: folder)
     }
-    throw failure("there is no \(kind) \"\(name)\"")
+    throw failure(
+      "there is no \(kind) \"\(name)\"", cause: kind == "context" ? .unknownContext : nil)
   }
 
   private static func resolved(_ entry: Value, in folder: ByteString) -> Value {

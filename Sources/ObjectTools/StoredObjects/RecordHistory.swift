@@ -113,9 +113,13 @@ package struct SourceFailure: Error, CustomStringConvertible {
   package let message: String
   /// The HTTP status, if an API server has refused the request.
   package let status: Int?
+  /// The `reason` in the server's response, such as `NotFound`.
+  package let reason: String?
 
-  package init(_ message: String, status: Int? = nil) {
-    (self.message, self.status) = (message, status)
+  package init(_ message: String, status: Int? = nil, reason: String? = nil) {
+    self.message = message
+    self.status = status
+    self.reason = reason
   }
 
   package var description: String {

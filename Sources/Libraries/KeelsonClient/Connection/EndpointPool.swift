@@ -134,6 +134,11 @@ final class EndpointPool: Sendable {
 
   private func merged(_ failures: [Int: KeelsonError]) -> KeelsonError {
     let texts = slots.indices.compactMap { failures[$0]?.message }
-    return KeelsonError(.connectionFailed, "cannot connect to " + texts.joined(separator: "; "))
+    var error = KeelsonError(
+      .connectionFailed, "cannot connect to " + texts.joined(separator: "; "))
+    for failure in failures.values {
+      error.connectionErrors.merge(failure.connectionErrors) { first, _ in first }
+    }
+    return error
   }
 }

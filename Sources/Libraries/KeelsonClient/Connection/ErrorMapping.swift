@@ -77,6 +77,7 @@ extension KeelsonError {
       self.init(.invalidConfiguration, error.message)
     } else {
       self.init(.connectionFailed, "\(endpoint): \(error.message)")
+      connectionErrors = [endpoint: error]
     }
   }
 

@@ -5,6 +5,9 @@ internal import NIOPosix
 internal import NIOSSL
 
 extension TransportError {
+  /// Nothing listens at the address.
+  package static let refused = TransportError(.connect, "connection refused")
+
   /// Converts an error of SwiftNIO or BoringSSL to a readable connection error.
   package init(of error: any Error) {
     switch error {
@@ -16,6 +19,7 @@ extension TransportError {
         return
       }
       self.init(of: first.error)
+    case let failure as IOError where failure.errnoCode == ECONNREFUSED: self = .refused
     case let failure as IOError:
       let reason = unsafe String(cString: strerror(failure.errnoCode)).lowercased()
       self.init(.connect, reason)

@@ -97,7 +97,7 @@ public struct ServerTrust: Sendable {
 
 extension TransportError {
   /// The server's certificate does not match the expected host name.
-  static let otherName = TransportError(.tls, "the certificate is for another name")
+  package static let otherName = TransportError(.tls, "the certificate is for another name")
 
   /// No CA was configured, and the system has no usable trust store.
   static let noTrustStore = TransportError(

@@ -98,11 +98,20 @@ public struct StoreFailure: Error, Hashable, Sendable {
   public var isFinal: Bool
   /// Whether the store has refused the request because of its size.
   public var isRequestTooLarge = false
+  /// The error of the store's client. Equality ignores it.
+  package var cause: (any Error)?
 
   public init(_ message: ByteString, isFinal: Bool) {
     self.message = message
     self.isFinal = isFinal
   }
+
+  public static func == (one: Self, other: Self) -> Bool {
+    one.message == other.message && one.isFinal == other.isFinal
+      && one.isRequestTooLarge == other.isRequestTooLarge
+  }
+
+  public func hash(into hasher: inout Hasher) { hasher.combine(message) }
 }
 
 extension StoredRecord {

@@ -107,7 +107,9 @@ extension Member {
       }
     guard let found, found >= store.compactedRevision else { return nil }
     guard found <= store.currentRevision else {
-      throw .badRequest("revision \(found) is in the future")
+      throw .badRequest(
+        "revision \(found) is in the future; give a lower one. 'history --since 1h' shows recent ones"
+      )
     }
     return found
   }

@@ -99,7 +99,9 @@ extension KubernetesContext {
   /// Opens the member's backup target, and returns it with the timeline under which the store is archived.
   func openBackups() throws -> (archive: Archive, own: TimelineID?) {
     guard let archive = try options.archive() else {
-      throw APIError.badRequest("this member has no --backup-target")
+      throw APIError.badRequest(
+        "this member has no --backup-target, so only the store's history can be read: leave out"
+          + " --from-backups. To set up backups, see docs/operate/set-up-backups.md")
     }
     let branch = try store.readRecords(at: [ArchiveBranch.key]).first?.value
     return (archive, member.timeline.map { ArchiveBranch.timeline(of: $0, value: branch) })
