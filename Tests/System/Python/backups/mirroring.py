@@ -293,7 +293,7 @@ class Copy(EtcdCase):
     def test_source_that_was_never_reached(self) -> None:
         self.kill_source()
         self.start_mirror()
-        until(lambda: self.lag() > 0 and self.listing()["unseen"], "the lag and the mark", interval=0.4)
+        until(lambda: self.lag() > 0 and any(self.folder.glob("target/*/marks/unseen_*")), "the lag and the mark", interval=0.4)
         self.assertEqual(self.listing()["ranges"], [])
         empty = stamp(time.time())
 
@@ -303,7 +303,8 @@ class Copy(EtcdCase):
         self.start_mirror()
         self.assert_equal_again()
         self.assertEqual(read(self.source), before, "the mirror has written to its source")
-        self.assert_unknown(empty)
+        self.refused(UNKNOWN, KEELSONCTL, "kube", "get", "cm", self.copy, "--at", empty)
+        self.refused(f"{UNKNOWN}|is before the first backup", KEELSONCTL, "kube", "get", "cm", self.target, "--at", empty)
 
     def check_former_copy(self, *, archives_meanwhile: bool) -> None:
         self.start_copy()

@@ -196,7 +196,8 @@ class Reports(Case):
         until(lambda: self.metric("active"), "the handover", 0.2)
         revision = self.archive()
         self.assertEqual(['problem="backup_key_mismatch"} 1' in metrics(member) for member in (odd, self.member)], [True, False])
-        self.assertIn("has the wrong key", self.control("backup", "create", "--backup-target", target, f"--backup-key-file={odd.data}.key", code=1))
+        self.assertIn("has the wrong key",
+                      self.control("backup", "create", "--backup-target", target, f"--backup-key-file={odd.data}.key", code=1))
         self.control("backup", "export", self.folder / "export.db", "--backup-target", target, f"--backup-key-file={self.member.data}.key",
                      f"--revision={revision}")
 
@@ -281,7 +282,8 @@ class Reports(Case):
     def test_frozen_target(self) -> None:
         bucket = Bucket(self)
         bucket.responds.clear()
-        with subprocess.Popen([PROGRAMS / "keelsonctl", "backup", "list", "--backup-target", bucket.url], stderr=subprocess.PIPE) as command:
+        with subprocess.Popen([PROGRAMS / "keelsonctl", "backup", "list", "--backup-target", bucket.url],
+                              stderr=subprocess.PIPE) as command:
             line = command.stderr.readline()
             bucket.responds.set()
             self.assertEqual((line, command.wait()), (b"waiting for s3://b/ to respond\n", 0))

@@ -134,7 +134,7 @@ class Store(StatusCase):
         copy = SimpleNamespace(endpoint=f"unix://{self.folder}/copy/copy.sock")
         self.start(
             PROGRAMS / "keelson", "mirror", f"--source-endpoints={source}", f"--data-dir={self.folder}/copy",
-            f"--listen-metrics-urls=http://127.0.0.1:{next(PORTS)}", *self.backup_flags())
+            f"--listen-metrics-urls=http://127.0.0.1:{next(PORTS)}", "--allow-unencrypted-backups", *self.backup_flags())
         self.report(copy, lambda report: is_healthy(report) and "mirrorLagSeconds" in report)
         self.assertRegex(self.control(copy, "status").stdout, r"Mirror: +at most \d+s behind")
 

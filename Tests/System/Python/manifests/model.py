@@ -167,7 +167,8 @@ class Restores(Case):
         target, moments = self.folder / "backups", []
         target.mkdir()
         member = Member(self, f"--backup-target=file://{target}").start()
-        until(lambda: run(PROGRAMS / "keelsonctl", "backup", "export", f"--backup-target=file://{target}", self.folder / "first").returncode == 0,
+        until(lambda: run(PROGRAMS / "keelsonctl", "backup", "export", f"--backup-target=file://{target}",
+                          self.folder / "first").returncode == 0,
               "the first backup", interval=0.5)
         for version in range(6):
             must_apply(member, [config_map(f"m{number}", k=f"version-{version}") for number in range(300)])
@@ -183,7 +184,8 @@ class Restores(Case):
         for step in range(16):
             moment, file = moments[0] + (moments[-2] - moments[0]) * step / 15, self.folder / f"{step}.db"
             control("backup", "export", f"--backup-target=file://{target}", f"--at={moment:%FT%T.%fZ}", file)
-            diff = control("kube", "diff", "-f", "-", f"--snapshot={file}", stdin=text(config_map(f"m{n}", k="") for n in range(300)), code=1)
+            diff = control("kube", "diff", "-f", "-", f"--snapshot={file}", stdin=text(config_map(f"m{n}", k="") for n in range(300)),
+                           code=1)
             counts |= set(Counter(re.findall(r"version-\d", diff)).items())
         assert len(counts) > 1
         assert {count for _, count in counts} == {300}

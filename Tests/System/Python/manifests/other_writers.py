@@ -217,7 +217,8 @@ class Folder(Writers):
         return [subject["name"] for subject in self.member.get(collection("RoleBinding", "bank") + "/team")["subjects"]]
 
     def folder_status(self):
-        return re.findall("Folder: (.*)", control("kube", "applyset", "status", "configmap/keelson-manifests", "-n", "kube-system", self.api))[0]
+        return re.findall("Folder: (.*)",
+                          control("kube", "applyset", "status", "configmap/keelson-manifests", "-n", "kube-system", self.api))[0]
 
     def warning_events(self):
         events = self.member.get("/api/v1/namespaces/kube-system/events")["items"]

@@ -631,7 +631,8 @@ class Releases(Case):
             self.member.must("DELETE", path)
 
         for target in self.targets:
-            self.assertRegex(control("kube", "applyset", "list", "-A", target), r"default +shop +1 +not waited for +7 .*\n.*configmap/shop-data")
+            self.assertRegex(control("kube", "applyset", "list", "-A", target),
+                             r"default +shop +1 +not waited for +7 .*\n.*configmap/shop-data")
             members = json.loads(control("kube", "applyset", "status", "shop", "-o", "json", target))["members"]
             assert {member["name"]: member["drift"] for member in members if member["drift"] != "none"} == {
                 "changed": "changed", "missing": "missing", "done": "ignored"}

@@ -69,7 +69,8 @@ def timelines() -> list[dict[str, list[dict[str, str]]]]:
 
 def await_backup(*words: str, exists: bool = True) -> None:
     """Waits until the newest state in the bucket has an object, or lacks it."""
-    listing = ["keelsonctl", "kube", "get", *words[:-1], "-o", "name", "--backup-target", TARGET, f"--backup-key-file={Path.home()}/mirror.key"]
+    listing = ["keelsonctl", "kube", "get", *words[:-1], "-o", "name", "--backup-target", TARGET,
+               f"--backup-key-file={Path.home()}/mirror.key"]
     until(f"the backup of {words}", lambda: (f"/{words[-1]}\n" in run(*listing)) == exists)
 
 

@@ -145,7 +145,8 @@ class Model(Case):
 
     def check_restore(self):
         restored = Member(self, "--unsafe-no-fsync", name="restored")
-        must_run(PROGRAMS / "keelsonctl", "backup", "restore", f"--backup-target=file://{self.folder}/target", f"--data-dir={restored.data}")
+        must_run(PROGRAMS / "keelsonctl", "backup", "restore", f"--backup-target=file://{self.folder}/target",
+                 f"--data-dir={restored.data}")
         restored.start()
         for name in filter(self.exists, self.versions):
             [item] = restored.get(f"{HISTORY}namespace=default&resource=configmaps&name={name}")["items"]

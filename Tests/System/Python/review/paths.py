@@ -306,7 +306,8 @@ class Paths(Case):
         cluster.grant("ann", rule("create", "pods/exec"), namespace="default")
         web = deployment(pod_spec("s"))
         web["spec"]["replicas"] = 0
-        self.assertIn("# User ann can become", cluster.attempt("kube", "diff", "-f", cluster.write(web, *ann_may("get", "services"))).stdout)
+        self.assertIn("# User ann can become",
+                      cluster.attempt("kube", "diff", "-f", cluster.write(web, *ann_may("get", "services"))).stdout)
         cluster.create(apps("deployments", "default"), web)
         for replicas in 0, 1:
             web["spec"] |= {"replicas": replicas, "minReadySeconds": 1}
