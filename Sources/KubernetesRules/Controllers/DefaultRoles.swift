@@ -25,9 +25,7 @@ struct DefaultRoles: ObjectController {
   func watches(_ type: ResourceType) -> Bool { type.isA(.namespaces) }
 
   func begin(_ queue: inout WorkQueue) {
-    for item in BootstrapPolicy.items + BootstrapPolicy.retiredItems.prefix(1) {
-      queue.add(item.key)
-    }
+    for item in BootstrapPolicy.items { queue.add(item.key) }
   }
 
   func isAffected(by object: ObservedObject) -> Bool { !waiting.isEmpty }
@@ -40,9 +38,7 @@ struct DefaultRoles: ObjectController {
   mutating func reconcile(
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
-    guard let item = Self.indices[key].map({ BootstrapPolicy.items[$0] }) else {
-      return try dropRetired(in: view, &pass)
-    }
+    guard let item = Self.indices[key].map({ BootstrapPolicy.items[$0] }) else { return }
     guard let record = try view.record(key) else {
       // Wait for the namespace: a failed create would be retried a second later, leaving components without access.
       if let namespace = item.namespace,
@@ -81,57 +77,6 @@ struct DefaultRoles: ObjectController {
       $0.metadata[\.annotations] = origin.metadata[\.annotations]
       $0.subjects = ClusterRoleBinding(origin).subjects
     }.raw
-  }
-
-  /// Deletes the retired role and its binding, unless a change to either shows that they are in use.
-  /// The role also stays for the sake of any other binding.
-  private func dropRetired(in view: some StoreView, _ pass: inout ControllerPass)
-    throws(StoreFailure)
-  {
-    var copies: [(record: StoredRecord, type: ResourceType)] = []
-    for item in BootstrapPolicy.retiredItems {
-      guard let record = try view.record(item.key) else { continue }
-      guard let stored = StoredValue(record.value).object, Self.isCopy(stored, of: item.object)
-      else { return }
-      copies.append((record, item.type))
-    }
-    for copy in copies {
-      let isRole = copy.record.key == BootstrapPolicy.retiredItems[0].key
-      if isRole, try Self.isRetiredRoleBound(in: view) { continue }
-      pass.delete(copy.record, copy.type, .background)
-    }
-  }
-
-  /// Returns whether a binding besides the retired one refers to the role, or cannot be read.
-  private static func isRetiredRoleBound(in view: some StoreView) throws(StoreFailure) -> Bool {
-    let retired = BootstrapPolicy.retiredItems[1]
-    let name = ClusterRoleBinding(retired.object).roleRef.name
-
-    for type in [ResourceType.clusterRoleBindings, .roleBindings] {
-      var nextKey: Bytes? = type.prefix()
-      while let key = nextKey {
-        let page = try view.records(prefix: type.prefix(), from: key, limit: 1_000)
-        for record in page.records where record.key != retired.key {
-          guard let binding = StoredValue(record.value).object else { return true }
-          if ClusterRoleBinding(binding).roleRef.name == name { return true }
-        }
-        nextKey = page.nextKey
-      }
-    }
-    return false
-  }
-
-  private static func isCopy(_ stored: Value, of original: Value) -> Bool {
-    func content(_ object: Value) -> [Value?] {
-      let binding = ClusterRoleBinding(object)
-      let subjects = binding.subjects.flatMap { [$0[\.kind], $0[\.namespace], $0[\.name]] }
-      return subjects + [
-        binding[\.roleRef], ClusterRole(object)[\.aggregationRule],
-        .array(PolicyRule.all(of: object).map(\.value)), object.metadata[\.labels],
-        object.metadata[\.annotations], object.metadata[\.finalizers],
-      ]
-    }
-    return content(stored) == content(original)
   }
 
   /// Returns a merge patch that adds what the object lacks. Lists include their existing elements.

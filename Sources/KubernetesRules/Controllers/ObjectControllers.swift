@@ -49,6 +49,7 @@ public struct ObjectControllers: Sendable {
     audit: @escaping CertificateAudit = { _ in true }
   ) {
     let all: [any ObjectController] = [
+      ObjectMigration(cluster),
       SystemObjects(cluster), DefaultRoles(), RoleAggregation(), NamespaceController(),
       CRDController(), ServiceAccountController(), RootCertificatePublisher(cluster),
       GarbageCollector(), EventExpiry(lifetimeSeconds: selection.eventSeconds), FinishedJobExpiry(),

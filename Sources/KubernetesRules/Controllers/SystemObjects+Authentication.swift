@@ -37,9 +37,7 @@ extension SystemObjects {
 
     var authorities = Bytes(cluster.proxyCertificates.utf8)
     for entry in CABundle.entries(of: Bytes(stored.string("requestheader-client-ca-file").utf8)) {
-      // Earlier releases published the second one, whose key they discarded.
-      let isOwn = [FrontProxy.authorityName, "keelson-no-proxy"].contains(
-        where: ByteString(entry.commonName).hasPrefix)
+      let isOwn = ByteString(entry.commonName).hasPrefix(FrontProxy.authorityName)
       if !isOwn, !authorities.contains(entry.pem) { authorities += entry.pem }
     }
 

@@ -21,16 +21,6 @@ public enum BootstrapPolicy {
 
   public static let items = roles + [listVisible] + bindings
 
-  /// The role and its binding that earlier releases created, and that Kubernetes does not have.
-  package static let retiredItems: [Item] = {
-    let account: ByteString = "service-ca-cert-publisher"
-    let name: ByteString = "system:controller:\(account)"
-    let rules: ByteString =
-      " create,update core configmaps\n create,patch,update core,events.k8s.io events"
-    return roles(in: "\(name)\n\(rules)")
-      + bindings(in: "\(name) ClusterRole \(name) ServiceAccount:kube-system/\(account)")
-  }()
-
   /// Keelson's own role, which is bound to no one.
   private static var listVisible: Item {
     let rule = PolicyRule(verbs: [Visibility.verb], apiGroups: ["*"], resources: ["*"])

@@ -83,26 +83,6 @@ struct DefaultRoleTests {
     _ = try Self.role(cluster, "system:node")
   }
 
-  @Test(
-    "the retired role and its binding are deleted, unless one of them was changed",
-    arguments: [
-      (0, "{}"), (0, #"{"rules": []}"#), (0, #"{"metadata": {"annotations": {"a": "b"}}}"#),
-      (1, #"{"subjects": [{"kind": "User", "name": "bob"}]}"#),
-    ] as [(Int, ByteString)])
-  func retired(_ index: Int, _ change: ByteString) throws {
-    var cluster = try ControlledCluster()
-    let objects = BootstrapPolicy.retiredItems.map {
-      $0.object.with("apiVersion", .string(Self.group)).with("kind", .string($0.type.kind))
-    }
-    for object in objects { try cluster.create(object.jsonText) }
-    try cluster.patch(objects[index], change)
-
-    cluster.changeLeader()
-    try cluster.settle()
-    let remaining = try objects.compactMap { try cluster.get($0) }
-    #expect(remaining.count == (change == "{}" ? 0 : 2))
-  }
-
   @Test("an aggregated role follows the roles that it selects")
   func aggregation() throws {
     var cluster = try ControlledCluster()
