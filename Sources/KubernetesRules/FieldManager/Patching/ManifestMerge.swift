@@ -22,8 +22,7 @@ public enum ManifestMerge {
     let comparable = original?["apiVersion"]?.string == version ? original : nil
     let modified = desiredState(manifest, type)
     var merged = ThreeWayMerge.merged(
-      original: comparable, modified: modified,
-      current: LegacyDefaults.removed(from: existing, original, type), type: schema,
+      original: comparable, modified: modified, current: existing, type: schema,
       isCustom: type.isCustom)
     // The defaults in the immutable spec of a Pod or Job must stay as they are.
     let isMutable = type.strategy.traits.hasMutableTemplate

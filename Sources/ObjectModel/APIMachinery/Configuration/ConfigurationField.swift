@@ -82,10 +82,7 @@ package struct ConfigurationField {
 
   package func condition(over variable: ExpressionVariable) throws(Failure) -> Expression {
     let code = try code(over: variable)
-    // Earlier releases gave `!!x` the type `bool`, and their files must not stop a member.
-    let isDoubleNegation =
-      code.type == .dyn && code.source.filter { !$0.isWhitespace }.contains("!!")
-    guard code.type == .bool || isDoubleNegation else { throw failure("must evaluate to bool") }
+    guard code.type == .bool else { throw failure("must evaluate to bool") }
     return code
   }
 

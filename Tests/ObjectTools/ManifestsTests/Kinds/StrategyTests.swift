@@ -93,46 +93,6 @@ struct StrategyTests {
     #expect(containers.map { $0["ports"]?.elements?[0]["hostPort"] != nil } == [true, false])
   }
 
-  @Test(
-    "a template that an earlier release over-defaulted is repaired, one from an API server is not")
-  func mended() async throws {
-    let store = FakeStore()
-    let text =
-      "{apiVersion: apps/v1, kind: Deployment, metadata: {name: d}, spec: {selector: {matchLabels: {a: b}}, "
-      + "template: {metadata: {labels: {a: b}}, spec: {containers: [{name: a, image: i, resources: {limits: {cpu: "
-      + "500m}}}]}}}}"
-    _ = try await importing(text, into: store)
-    let key = "/registry/deployments/default/d"
-    let sound = try #require(try store.object(key))
-    func damage(_ managed: Value?) {
-      store.state.withLock { state in
-        state.change(Bytes(key.utf8)) { object in
-          var metadata = object["metadata"]!.object!
-          metadata["managedFields"] = managed
-          object["metadata"] = .object(metadata)
-          var spec = object["spec"]!.object!
-          var template = spec["template"]!.object!
-          var pod = template["spec"]!.object!
-          pod["enableServiceLinks"] = true
-          var container = pod["containers"]!.elements![0].object!
-          container["resources"] = .object([
-            "limits": .object(["cpu": "500m"]), "requests": .object(["cpu": "500m"]),
-          ])
-          pod["containers"] = .array([.object(container)])
-          template["spec"] = .object(pod)
-          spec["template"] = .object(template)
-          object["spec"] = .object(spec)
-        }
-      }
-    }
-    damage(nil)
-    #expect(try await importing(text, into: store).lines == ["deployment.apps/d configured"])
-    #expect(try store.object(key)?["spec"] == sound["spec"])
-    #expect(try await importing(text, into: store).lines == ["deployment.apps/d unchanged"])
-    damage(.array([.object(["manager": "kubectl-edit"])]))
-    #expect(try await importing(text, into: store).lines == ["deployment.apps/d unchanged"])
-  }
-
   @Test("explicit zero values and empty lists in a manifest have no effect")
   func zeros() async throws {
     let store = FakeStore()
