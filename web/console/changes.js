@@ -38,12 +38,11 @@ async function timeline(filter) {
   const [omissions, offer] = [element("div"), element("div")];
   const tally = controllerTally(filter);
   const request = { ...filter, controllers: filter.controllers || filter.all ? "mark" : "count" };
-  const entries = (items, backups) => items.map((item) => entry({ ...item, backups }, tally.isKnown && filter));
+  const entries = (items, backups) => items.map((item) => entry({ ...item, backups }, filter));
 
   async function read(position) {
     const page = await get("history", { ...request, ...position });
     tally.add(page, position);
-    if (filter.until && !tally.isKnown) throw new Error("The member is an earlier release, which cannot end the period.");
     const notice = omission(page);
     if (notice && !omissions.textContent.includes(notice.textContent)) omissions.append(notice);
     return page;
@@ -117,7 +116,6 @@ function controllerTally(filter) {
 
   function draw() {
     if (filter.controllers || filter.all) return;
-    if (!tally.isKnown) return node.replaceChildren("The member is an earlier release, so the list includes the changes by controllers.");
     if (!tally.count) return node.replaceChildren();
     const changes = `${tally.count} ${tally.count === 1 ? "change" : "changes"}`;
     node.replaceChildren(`${changes} by controllers left out. `, link("changes", { ...filter, controllers: true }, "Show them"));
@@ -126,9 +124,7 @@ function controllerTally(filter) {
   const tally = {
     node,
     count: 0,
-    isKnown: true,
     add({ controllerChanges, before }, position = {}) {
-      if (controllerChanges === undefined) tally.isKnown = false;
       // A long list drops its oldest rows, and reads them again on demand.
       if (position.after || (position.before ?? 0) <= oldest) tally.count += controllerChanges ?? 0;
       if (!position.after) oldest = Math.min(oldest, before ?? position.before ?? Infinity);
@@ -168,7 +164,7 @@ export function authorName({ user, impersonator, manager }) {
 /** Returns the row of a transaction. With the filter that has selected its changes, it offers to undo them. */
 function entry({ changes, count, applySet, tooLarge, ...stamp }, filter) {
   // `undo` leaves the work of controllers to them.
-  const isUndoable = filter && (count > changes.length || changes.some((each) => !each.byController));
+  const isUndoable = count > changes.length || changes.some((each) => !each.byController);
   const undoable = isUndoable && { first: changes[0].revision, last: stamp.revision, backups: stamp.backups };
   const offer = () => undoable && [
     undoCommand("To undo this change:", undoable, filter),

@@ -9,8 +9,6 @@ let known = { items: [] };
 export async function loadNamespaces() {
   const all = await getIfAllowed("search", { resource: "namespaces" });
   known = all ?? (await getIfAllowed("search", { namespaces: true })) ?? { items: [] };
-  // An earlier release ignores the parameter, and returns objects.
-  if (!all && known.searchedKinds !== undefined) known = { items: [] };
   return all ? [] : known.items.map(({ name }) => name);
 }
 

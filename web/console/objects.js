@@ -24,8 +24,6 @@ export async function objectsView(parameters) {
 async function counts(filter) {
   const { namespace } = filter;
   const page = await get("search", { kinds: true, counts: true, namespace });
-  // An earlier release ignores `counts`.
-  if (page.deniedKinds === undefined) return search(filter, state("No objects"));
   if (!page.items.length) return omission(page) ?? noKindAllowed();
 
   const present = page.items.filter(({ count }) => count).sort((left, right) => left.kind.localeCompare(right.kind));

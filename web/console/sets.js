@@ -97,7 +97,7 @@ function drifts({ members }) {
 function driftDifference(member) {
   if (member.diff) return [element("p.caption", "From the manifest to the object as it is now:"), difference(member)];
   if (member.diff === "") return element("p.muted", "The difference is in no field that can be shown.");
-  return element("p.muted", member.omitted ? `Not shown: ${member.omitted}.` : "The server is an earlier release, which returns no diff.");
+  return element("p.muted", `Not shown: ${member.omitted}.`);
 }
 
 const title = (object) => element("span.title", element("span.muted", `${object.kind} `), fullName(object));

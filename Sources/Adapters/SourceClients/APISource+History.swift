@@ -18,11 +18,9 @@ extension APISource {
       items.append($0)
     } read: {
       let page = try await history($0)
-      guard let floor = page["compactedRevision"]?.integerValue else {
-        throw SourceFailure("the member is an earlier release, whose history only the etcd API has")
-      }
       if gaps.compacted == .zero {
-        (gaps.compacted, backups) = (Revision(floor), page["backupsBefore"]?.integerValue)
+        gaps.compacted = Revision(page.number("compactedRevision"))
+        backups = page["backupsBefore"]?.integerValue
         gaps.reportedReach = HistoryReach(page["reach"])
       }
       return page
@@ -80,10 +78,10 @@ extension APISource {
     }
 
     var page = try await history(query)
-    try gaps.add(of: page, for: selection)
+    gaps.add(of: page, for: selection)
     while pass(page.list("items")), let before = page["before"]?.integerValue {
       page = try await history(query + [("before", ByteString(before))])
-      try gaps.add(of: page, for: selection)
+      gaps.add(of: page, for: selection)
     }
     if wantsMore, page["isComplete"] == nil {
       gaps.compacted = Revision(page.number("compactedRevision"))
@@ -111,7 +109,7 @@ extension APISource {
     gaps.compacted = .zero
     while let before = next {
       let page = try await history(query + [("backups", "true"), ("before", ByteString(before))])
-      try gaps.add(of: page, for: selection)
+      gaps.add(of: page, for: selection)
       next = body(page.list("items")) ? page["before"]?.integerValue : nil
     }
   }
@@ -119,16 +117,8 @@ extension APISource {
 
 extension HistoryGaps {
   /// Adds what a page of the history says that it lacks.
-  fileprivate mutating func add(of page: Value, for selection: HistoryQuery) throws {
-    // Each page is checked, because during an upgrade they can come from different releases.
-    if selection.omitsControllers {
-      guard let count = page["controllerChanges"]?.integerValue else {
-        throw SourceFailure(
-          "--people: the member is an earlier release; read its etcd API, or its --backup-target")
-      }
-      controllerChanges += Int(count)
-    }
-
+  fileprivate mutating func add(of page: Value, for selection: HistoryQuery) {
+    if selection.omitsControllers { controllerChanges += Int(page.number("controllerChanges")) }
     if page["isInterrupted"] == true { isInterrupted = true }
     let omission = page["omitted"]?.string.map { "the list lacks \($0)" as ByteString }
     for case let warning? in [page["gap"]?.string, omission] where !warnings.contains(warning) {

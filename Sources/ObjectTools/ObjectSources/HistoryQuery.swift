@@ -41,7 +41,7 @@ package struct HistoryGaps {
 
   package init(compacted: Revision = .zero) { self.compacted = compacted }
 
-  /// Where the history that was read begins. An earlier release reports only the revision.
+  /// Where the history that was read begins. Without a report, only the revision is known.
   package var reach: HistoryReach {
     if let reportedReach, reportedReach.oldest == compacted { return reportedReach }
     return HistoryReach(oldest: compacted, cause: .unknown)

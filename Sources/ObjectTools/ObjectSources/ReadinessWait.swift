@@ -122,7 +122,7 @@ package struct ReadinessWait {
     if let stored = states.current?.stored, stored.object == nil {
       return .failed("it is \(stored.problem)")
     }
-    // A member of an earlier release does not tell the revision of its commit.
+    // An apply that wrote nothing has no revision from which to follow the object.
     let hasGap = states.gap != nil || entry.revision == nil
     entry.revision = states.revision
     gap = gap ?? states.gap

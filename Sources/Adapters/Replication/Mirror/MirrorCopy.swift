@@ -27,13 +27,10 @@ struct MirrorCopy {
   private var uncheckedLeases: [LeaseID] = []
   private var recentGrants = 0
   private var witnesses = LeaseWitnesses()
-  /// Whether the member takes several revisions in one request, as none did before release 0.4.0.
-  private var takesSequences = true
 
   init(_ client: StoreClient, of source: StoreClient, named name: String) async throws {
     self.client = client
     self.source = source
-    try await Self.checkIsMember(client)
     let record = try await client.get(MirrorKeys.state)
     if let record, record.createRevision == MirrorKeys.firstRevision {
       guard let stored = MirrorState(record.value) else {
@@ -54,7 +51,6 @@ struct MirrorCopy {
   }
 
   static func markIfNew(_ client: StoreClient, sourceName: String) async throws {
-    try await checkIsMember(client)
     try await checkIsNew(client)
     var state = MirrorState()
     state.source = sourceName
@@ -70,19 +66,7 @@ struct MirrorCopy {
     guard response.header.revision < MirrorKeys.firstRevision else {
       throw MirrorRefusal(
         "the destination has been written to, and is not a mirror's copy:"
-          + " start a member with a new data directory, and without --listen-kube-urls")
-    }
-  }
-
-  /// An etcd that was restored from a snapshot of the copy has the state too, and may be in use.
-  private static func checkIsMember(_ client: StoreClient) async throws {
-    do throws(KeelsonError) {
-      _ = try await client.timeline()
-    } catch {
-      guard error.code == .unimplemented else { throw error }
-      throw MirrorRefusal(
-        "the destination must be a Keelson member:"
-          + " --endpoints names the source, and the argument the copy")
+          + " give the mirror a new --data-dir")
     }
   }
 
@@ -176,26 +160,10 @@ struct MirrorCopy {
   {
     if sequence.transactions.isEmpty { return }
     let reached = goals.last { $0.revision <= sequence.state.position }?.time
-    try finish(sequence, with: await send(sequence.transactions, reached: reached))
+    // The response is that of the last transaction, which succeeds only if all others have.
+    let response = try await client.replicate(sequence.transactions, reached: reached?.nanoseconds)
+    try finish(sequence, with: response)
     sequence = RevisionSequence(after: state, at: revision)
-  }
-
-  /// Returns the outcome of the last transaction, which succeeds only if all others have.
-  private mutating func send(_ transactions: [Transaction], reached: WallTime?)
-    async throws(KeelsonError) -> TransactionResponse
-  {
-    if takesSequences {
-      do {
-        return try await client.replicate(transactions, reached: reached?.nanoseconds)
-      } catch {
-        guard error.code == .unimplemented else { throw error }
-        takesSequences = false
-      }
-    }
-    for transaction in transactions.dropLast() {
-      try await client.commit(transaction)
-    }
-    return try await client.commit(transactions[transactions.count - 1])
   }
 
   private mutating func finish(_ sequence: RevisionSequence, with response: TransactionResponse)

@@ -92,7 +92,7 @@ package struct ApplyResult: Sendable {
     for (name, count) in Self.counts {
       totals = totals.with(name, .integer(Int64(summary[keyPath: count])))
     }
-    // The clients of earlier releases wait only for `objects`, and must see a failed hook too.
+    // A client that waits only for `objects` must see a failed hook too.
     let entries = objects.map(\.value) + earlierHooks.map { $0.value.with("earlierHook", true) }
     return (failure?.status ?? Self.success).with("objects", .array(entries))
       .with("revision", revision.map { .integer($0.rawValue) })

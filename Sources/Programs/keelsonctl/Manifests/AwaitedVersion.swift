@@ -57,7 +57,7 @@ struct AwaitedVersion {
     }
   }
 
-  /// A failure is only a warning, because a member of an earlier release records no outcomes.
+  /// A failure is only a warning, because the objects are applied whether or not it is recorded.
   private func record(_ outcome: ApplySetVersion.Outcome, of number: Int64) async {
     var query = query
     query["outcome"] = String(outcome.rawValue)

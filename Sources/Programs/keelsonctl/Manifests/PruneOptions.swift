@@ -49,8 +49,7 @@ struct PruneOptions: ParsableArguments {
     return [
       "applySet": applyset, "labelSelector": selector, "prune": "\(prune)",
       "pruneContents": "\(pruneContents)",
-      // Members of earlier releases reject these two, so they are sent only on request.
-      "removeDrift": removeDrift ? "true" : nil, "takeOwnership": takeOwnership ? "true" : nil,
+      "removeDrift": "\(removeDrift)", "takeOwnership": "\(takeOwnership)",
     ].compactMapValues(\.self)
   }
 }

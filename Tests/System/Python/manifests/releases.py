@@ -232,7 +232,7 @@ class Releases(Case):
         self.apply(*release)
         self.roll_back(1)
         self.assertEqual(actions(self.apply(*release)), {"settings": "unchanged", "migrate": "replaced"})
-        # Clients of earlier releases wait for exactly these.
+        # A client waits for exactly these.
         assert [item["name"] for item in self.apply(*release)["objects"]] == ["configmap/settings", "job.batch/migrate"]
         assert control("kube", "rollback", "shop", "--list", self.api).split()[:5] == ["VERSION", "TIME", "USER", "OBJECTS", "CHANGE"]
 

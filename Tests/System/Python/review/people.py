@@ -124,18 +124,6 @@ class Sources(Case):
         for source in f"--kubeconfig={cluster.kubeconfig}", f"--endpoints={cluster.endpoint}":
             self.assertRegex(history("--since=1h", source)[1], rf"begins at revision {revision}\b.*because a client has compacted it")
 
-    def test_earlier_release(self):
-        change = {"action": "created", "resource": "pods", "name": "web-1", "revision": 2}
-        items = [{"revision": 2, "time": "2026-01-31T12:00:00Z", "count": 1, "changes": [change]}]
-        member = MockServer(self, lambda *_: (200, {"items": items, "isComplete": True}))
-        source = f"--kubeconfig={write_kubeconfig(self.folder, member.url, member.ca, 'ann')}"
-
-        result = run(KEELSONCTL, "kube", "history", "--people", source)
-        self.assertEqual((result.returncode, result.stdout), (1, ""))
-        self.assertIn("earlier release", result.stderr)
-        self.assertEqual(history("--until=2026-01-31T12:00:00Z", source)[0], ["created pods/web-1"])
-        self.assertEqual(history("--until=2026-01-31T11:59:59Z", source)[0], [])
-
 
 class RealCluster(Case):
     def test_helm_beside_controllers(self):
