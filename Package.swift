@@ -821,7 +821,7 @@ let package = Package(
       "Backups/Archive",
       [
         "Archive", "Primitives", "Environment", "ReplicaCore", "SnapshotFile", "Member",
-        "ProcessHarness",
+        "Access", "MVCC", "ProcessHarness", "Storage",
       ],
       exclude: ["Released"]),
     tests(

@@ -9,7 +9,7 @@ enum PeerSeeds {
   static let frames: [Bytes] = [
     PeerFrame.encode(contents.map { .message(message($0)) }),
     PeerFrame.encode([
-      .request(number: 1, .propose, [1, 2, 3]), .reply(number: 2, .success([4])),
+      .request(number: 1, .proposeInTerm, [1, 2, 3]), .reply(number: 2, .success([4])),
     ]),
   ]
 

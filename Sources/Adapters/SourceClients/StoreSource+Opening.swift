@@ -31,14 +31,6 @@ extension StoreSource {
       guard moment == nil else { throw SourceFailure("they have no history") }
       return try await users(of: store.client)
     }
-    source.readFeatureLevel = {
-      do { return try await store.client.featureLevel() } catch let error as KeelsonError
-        where error.code == .unimplemented
-      {
-        // etcd stores any object, and earlier releases do not tell their level.
-        return .newest
-      }
-    }
     return source
   }
 

@@ -10,8 +10,6 @@ public struct Archive: Sendable {
   package var cache: DownloadCache?
   /// The number of concurrent requests for small objects.
   package var parallelism = 8
-  /// Whether new objects get format 2, which the leaders of earlier releases cannot read.
-  var storesAuthors: Bool { level ?? .unknown >= .authors }
   /// The feature level of the store, if one of its members writes.
   package var level: FeatureLevel?
   /// A planted bug: a point that is in no range gives the last state of the oldest timeline.

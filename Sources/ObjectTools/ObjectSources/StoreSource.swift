@@ -38,7 +38,6 @@ package final class StoreSource: ObjectSource {
   /// Reads versions from a backup target, which reaches further back than `history`.
   package var readArchivedVersions: VersionReader?
   package var planning: Planning?
-  package var readFeatureLevel: () async throws -> FeatureLevel = { .newest }
   package var readEtcdAccess: () async throws -> AccessState = {
     throw SourceFailure("manifests do not have them")
   }
@@ -175,12 +174,11 @@ package final class StoreSource: ObjectSource {
     request.options.concurrency = concurrency
     // A plan reads the newest state, so give it a copy of a past one.
     let store = traits.moment == nil || store is StagedStore ? store : try await copy()
-    var admission = DirectAdmission()
-    admission.level = try await readFeatureLevel()
+    let admission = DirectAdmission()
     if request.isAtomic {
       var apply = AtomicApply(
         request, to: store, by: planning.user, now: planning.now, random: planning.random)
-      apply.admission = { [admission] _, _ in admission }
+      apply.admission = { _, _ in admission }
       return try await apply.run(files)
     }
 

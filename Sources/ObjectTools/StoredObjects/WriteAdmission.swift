@@ -82,8 +82,6 @@ package struct DirectAdmission: WriteAdmission {
   /// The keys at which `parameters` wins over the store.
   package var changedParameters: Set<Bytes> = []
   package var release = KubernetesRelease.newest
-  /// The feature level of the store.
-  package var level = FeatureLevel.newest
 
   package init() {}
 
@@ -93,7 +91,6 @@ package struct DirectAdmission: WriteAdmission {
     _ request: inout WriteRequest, _ records: inout WriteMachine.Records
   ) async throws(APIError) {
     request.settings.release = release
-    request.settings.restrict(to: level)
     do throws(StoreFailure) {
       for record in try await parameters?.records(at: request.requiredKeys) ?? []
       where records.others[record.key] == nil || changedParameters.contains(record.key) {

@@ -52,7 +52,6 @@ enum Mark: String, CaseIterable {
   case guardRefused = "a conditional write failed"
   case forwardedWrite = "a follower forwarded a write to the leader"
   case lostForward = "a forwarded write or its rejection was lost"
-  case earlierRelease = "a leader could not bind a forwarded write to its term"
   case followerRead = "a follower served a linearizable read"
   case leaseExpired = "a lease expired or was revoked"
   case watchMoved = "a watch resumed at another member"

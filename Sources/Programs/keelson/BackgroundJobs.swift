@@ -35,12 +35,6 @@ struct BackgroundJobs: Sendable {
 
     guard let archive else { return }
     member.upgrades.setBackupStep { archive.backUpBeforeUpgrade(attempt: $0) }
-    if member.hasData, member.level < .timelines {
-      let message =
-        "continuous backups need feature level \(FeatureLevel.timelines), and start after "
-        + "`keelsonctl upgrade finalize`"
-      log(MemberNotice(.warning, message))
-    }
   }
 
   func start(_ kubernetes: KubernetesServer) throws {

@@ -156,7 +156,7 @@ final class APIContext: Sendable {
       let user =
         author.caller.map { ByteString(decoding: $0.user.bytes) } ?? access.identity(of: call)?.user
         ?? ""
-      author = member.attribute(
+      author = .attributed(
         author,
         to: ChangeAuthor(user: user.isEmpty ? "system:anonymous" : user, manager: "etcd-api"))
     }

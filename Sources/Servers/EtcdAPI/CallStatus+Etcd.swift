@@ -119,11 +119,6 @@ extension CallStatus {
     case .noLeader: self = .sentAway
     case .tooManyRequests: self = .tooManyRequests
     case .requestTooLarge: self = .requestTooLarge
-    case .batchesUnsupported:
-      self = CallStatus(
-        .failedPrecondition,
-        "etcdserver: atomic batches need feature level 4: upgrade all members, "
-          + "and run `keelsonctl upgrade finalize`")
     case .noSpace: self = .noSpace
     case .overBudget(let cause), .overShare(let cause):
       self = CallStatus(.resourceExhausted, "\(CallStatus.noSpace.message): \(cause)")

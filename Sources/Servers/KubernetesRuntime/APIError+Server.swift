@@ -69,10 +69,6 @@ extension APIError {
   package init(_ error: ProposalError) {
     switch error {
     case .requestTooLarge: self = .tooLarge(bytesMax: ProtocolLimits.requestBytes)
-    case .batchesUnsupported:
-      self = .unavailable(
-        "atomic batches need feature level 4: upgrade all members, "
-          + "and run `keelsonctl upgrade finalize`")
     case .tooManyRequests: self = .tooManyRequests
     case .stopped: self = .stopping
     case .noLeader: self = .noLeader

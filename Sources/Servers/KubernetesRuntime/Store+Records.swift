@@ -49,6 +49,7 @@ extension Member {
 
   /// Returns `administrator`, with the author of a change.
   package func administrator(for author: ChangeAuthor?) -> CommandAuthor {
-    attribute(administrator, to: author)
+    guard let author else { return administrator }
+    return .attributed(administrator, to: author)
   }
 }

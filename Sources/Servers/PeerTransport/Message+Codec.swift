@@ -1,14 +1,13 @@
 internal import KeelsonPrimitives
 internal import KeelsonRaft
 
-/// The wire tag of each Raft message type.
+/// The wire tag of each Raft message type. The tag 6 is retired.
 private enum ContentTag: UInt8 {
   case voteRequest = 1
   case voteResponse = 2
   case append = 3
   case accepted = 4
   case rejected = 5
-  case heartbeat = 6
   case heartbeatResponse = 7
   case readRequest = 8
   case readResponse = 9
@@ -17,7 +16,7 @@ private enum ContentTag: UInt8 {
   case lostState = 12
   case demoted = 13
   case confirmingReadRequest = 14
-  case acknowledgingHeartbeat = 15
+  case heartbeat = 15
   case admitted = 16
   case bootstrap = 17
   case hasBegun = 18
@@ -30,33 +29,19 @@ private enum ContentTag: UInt8 {
 /// The flag in a vote message that indicates that the last committed entry follows.
 private let committedFlag: UInt8 = 4
 
-extension Message {
-  /// Returns whether a protocol version has this message type. Raft tolerates that older peers do not receive it.
-  func isKnown(in protocolNumber: UInt32) -> Bool {
-    switch content {
-    case .admitted, .bootstrap, .hasBegun, .superseded, .removalNotice, .removalNoticeAcknowledged,
-      .contradicts:
-      protocolNumber >= PeerProtocol.instances
-    case .snapshot: false
-    default: true
-    }
-  }
-}
-
 extension ByteWriter {
-  /// Appends a message without its sender and receiver, in the receiver's protocol version, which must support it
-  /// (`Message.isKnown`). A snapshot message appends nothing.
-  mutating func append(_ message: Message, speaking protocolNumber: UInt32) {
+  /// Appends a message without its sender and receiver. A snapshot message appends nothing.
+  mutating func append(_ message: Message) {
     switch message.content {
     case .voteRequest(let request):
       begin(.voteRequest, message)
       append(request.last)
       let flags = (request.isPreVote ? 1 : 0) | (request.isTransfer ? 2 : 0) as UInt8
-      append(flags, request.committed, speaking: protocolNumber)
+      append(flags, request.committed)
     case .voteResponse(let response):
       begin(.voteResponse, message)
       let flags = (response.isGranted ? 1 : 0) | (response.isPreVote ? 2 : 0) as UInt8
-      append(flags, response.committed, speaking: protocolNumber)
+      append(flags, response.committed)
     case .append(let request):
       begin(.append, message)
       append(request)
@@ -69,17 +54,15 @@ extension ByteWriter {
       append(hint)
       appendVarint(UInt64(attempt))
     case .heartbeat(let commit, let round, let acknowledged):
-      let isKnown = protocolNumber >= PeerProtocol.instances
-      begin(isKnown ? .acknowledgingHeartbeat : .heartbeat, message)
+      begin(.heartbeat, message)
       appendVarint(commit.rawValue)
       appendVarint(round.rawValue)
-      if isKnown { append(acknowledged) }
+      append(acknowledged)
     case .heartbeatResponse(let round):
       begin(.heartbeatResponse, message)
       appendVarint(round.rawValue)
     case .readRequest(let context, let confirms):
-      let isKnown = protocolNumber >= PeerProtocol.confirmingReadRequests
-      begin(confirms && isKnown ? .confirmingReadRequest : .readRequest, message)
+      begin(confirms ? .confirmingReadRequest : .readRequest, message)
       appendVarint(context.rawValue)
     case .readResponse(let context, let index):
       begin(.readResponse, message)
@@ -123,13 +106,9 @@ extension ByteWriter {
     appendVarint(message.term.rawValue)
   }
 
-  /// Appends a vote's flags, and the last committed entry if there is one and the protocol version supports it.
-  private mutating func append(
-    _ flags: UInt8, _ committed: EntryID, speaking protocolNumber: UInt32
-  ) {
-    guard committed != .zero, protocolNumber >= PeerProtocol.commitsInVotes else {
-      return append(flags)
-    }
+  /// Appends a vote's flags, and the last committed entry if there is one.
+  private mutating func append(_ flags: UInt8, _ committed: EntryID) {
+    guard committed != .zero else { return append(flags) }
     append(flags | committedFlag)
     append(committed)
   }
@@ -186,8 +165,6 @@ extension ByteReader {
       return .appendResponse(
         .rejected(previous: try readIndex(), hint: try readEntryID(), attempt: try readAttempt()))
     case .heartbeat:
-      return .heartbeat(commit: try readIndex(), round: try readRound(), acknowledged: .zero)
-    case .acknowledgingHeartbeat:
       return .heartbeat(
         commit: try readIndex(), round: try readRound(), acknowledged: try readEntryID())
     case .heartbeatResponse: return .heartbeatResponse(round: try readRound())

@@ -60,7 +60,6 @@ final class PeerConnection: @unchecked Sendable {
   private var stream: ClientCallbackStream?
   /// Why this member has closed the stream, which its status would only report as cancelled.
   private var closeReason: String?
-  private var protocolNumber = PeerProtocol.supported.lowerBound
   private var unsentBytes = 0
   private var isStalled = false
   private var pings: RepeatedTask?
@@ -93,15 +92,13 @@ final class PeerConnection: @unchecked Sendable {
 
   /// Updates the peer's URLs, and resends this member's handshake data ahead of later messages.
   func update(_ urls: [PeerURL]) {
-    let (hasMoved, isOutdated, isPumpNeeded) = shared.withLock { shared in
+    let (hasMoved, isPumpNeeded) = shared.withLock { shared in
       shared.urls = urls
       shared.isIntroductionDue = true
       let hasMoved = shared.connectedURL.map { !urls.contains($0) } ?? false
-      let isOutdated = shared.welcome.map { dialer.isOutdated($0.protocolNumber) } ?? false
-      return (hasMoved, isOutdated, Self.claimPump(&shared))
+      return (hasMoved, Self.claimPump(&shared))
     }
     if hasMoved { loop.execute { self.close("the member has other peer URLs now") } }
-    if isOutdated { loop.execute { self.close("the member's release is too old") } }
     if isPumpNeeded { loop.execute { self.pump() } }
   }
 
@@ -192,7 +189,7 @@ final class PeerConnection: @unchecked Sendable {
         return items
       }
       if items.isEmpty { return }
-      let frame = PeerFrame.encode(items, speaking: protocolNumber)
+      let frame = PeerFrame.encode(items)
       unsentBytes += frame.count + Self.prefixBytes
       counters.sentBytes.add(frame.count)
       stream.send(frame)
@@ -366,7 +363,6 @@ final class PeerConnection: @unchecked Sendable {
           return continuation.resume(returning: "the member was removed, or this one stops")
         }
         (self.unsentBytes, self.isStalled, self.isPinging) = (0, false, false)
-        self.protocolNumber = welcome.protocolNumber
         self.stream = connection.openStream(
           PeerPath.messages, headers: self.dialer.headers(to: self.member, welcome),
           onSent: { [weak self] in self?.didSend($0) },

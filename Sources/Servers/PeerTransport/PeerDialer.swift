@@ -54,10 +54,10 @@ final class PeerDialer: Sendable {
         deadline: .now() + .milliseconds(Int64(PeerTimes.connectSeconds * 1_000)))
       switch try PeerWelcome.decode(response) {
       case .success(let welcome):
-        guard PeerProtocol.supported.contains(welcome.protocolNumber) else {
-          throw Failure.refused(.incompatible(theirs: "\(welcome.protocolNumber)"))
+        let number = welcome.protocolNumber
+        if let refusal = PeerProtocol.refusal(of: welcome.version, speaking: number...number) {
+          throw Failure.refused(refusal)
         }
-        if isOutdated(welcome.protocolNumber) { throw Failure.refused(.outdated) }
         return (connection, welcome)
       case .failure(let refusal): throw Failure.refused(refusal)
       }
@@ -66,12 +66,6 @@ final class PeerDialer: Sendable {
       if let failure = error as? Failure { throw failure }
       throw .unreachable("\(error)")
     }
-  }
-
-  /// Returns whether a peer's protocol version predates timeline IDs, which this cluster uses. Such a peer must get no
-  /// log entries: it cannot read them, and would accept them even if its data belongs to another history.
-  func isOutdated(_ protocolNumber: UInt32) -> Bool {
-    protocolNumber < PeerProtocol.introductions && peerHandler.introduction.timeline != nil
   }
 
   /// Connects without the peer handshake.
@@ -112,21 +106,6 @@ enum PeerPath {
   static let messages = "/keelson.peer.v1.Peer/Messages"
   static let state = "/keelson.peer.v1.Peer/State"
   static let members = "/keelson.peer.v1.Peer/Members"
-}
-
-extension PeerRefusal {
-  static let outdated = PeerRefusal(
-    .incompatible,
-    "the cluster has reached feature level \(FeatureLevel.timelines), which one of the two members does not know; run"
-      + " the release that the other members run")
-
-  static func incompatible(theirs: String) -> PeerRefusal {
-    PeerRefusal(
-      .incompatible,
-      "the members speak no common protocol: this one speaks"
-        + " \(PeerProtocol.supported.lowerBound) to \(PeerProtocol.supported.upperBound), the other"
-        + " \(theirs); upgrade members one release at a time")
-  }
 }
 
 /// Exponential backoff with a cap. Each delay is reduced by up to half at random, so that members do not retry in

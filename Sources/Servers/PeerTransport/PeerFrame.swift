@@ -39,24 +39,21 @@ public enum PeerFrame {
     case refusal = 4
   }
 
-  /// Encodes items in the receiver's protocol version, by default the newest. Cost: one buffer, into which each payload
-  /// is copied once.
-  public static func encode(_ items: [PeerItem], speaking protocolNumber: UInt32? = nil) -> Bytes {
-    let protocolNumber = protocolNumber ?? PeerProtocol.supported.upperBound
+  /// Encodes items. Cost: one buffer, into which each payload is copied once.
+  public static func encode(_ items: [PeerItem]) -> Bytes {
     var writer = ByteWriter(capacity: items.reduce(1) { $0 + $1.byteCount })
     writer.append(format)
-    for item in items { append(item, to: &writer, speaking: protocolNumber) }
+    for item in items { append(item, to: &writer) }
     return writer.bytes
   }
 
-  private static func append(
-    _ item: PeerItem, to writer: inout ByteWriter, speaking protocolNumber: UInt32
-  ) {
+  private static func append(_ item: PeerItem, to writer: inout ByteWriter) {
     switch item {
     case .message(let message):
-      guard message.isKnown(in: protocolNumber) else { return }
+      // A snapshot has a stream of its own.
+      if case .snapshot = message.content { return }
       writer.append(Kind.message.rawValue)
-      writer.append(message, speaking: protocolNumber)
+      writer.append(message)
     case .request(let number, let method, let payload):
       writer.append(Kind.request.rawValue)
       writer.appendVarint(number)

@@ -4,24 +4,33 @@ internal import KeelsonRaft
 public import KeelsonReplicaCore
 
 enum PeerProtocol {
-  static let supported: ClosedRange<UInt32> = 1...4
-
-  /// The first version in which vote requests and responses carry the last committed entry.
-  static let commitsInVotes: UInt32 = 2
-  /// The first version in which a follower's ReadIndex request also counts as its acknowledgement of the leader.
-  static let confirmingReadRequests: UInt32 = 2
-
-  /// The first version in which streams carry the sender's data directory ID, and which has the bootstrap and removal
-  /// messages.
-  static let instances: UInt32 = 3
-
-  /// The first version in which members exchange a `PeerIntroduction`, and reject peers with another timeline ID.
-  static let introductions: UInt32 = 4
+  static let supported: ClosedRange<UInt32> = 4...4
+  /// The oldest release that members work with. Some earlier ones also speak version 4, but lack peer methods.
+  private static let oldestRelease = [0, 4, 0]
 
   /// Returns the newest version that both sides support, if any.
   static func common(_ other: ClosedRange<UInt32>) -> UInt32? {
     let newest = min(supported.upperBound, other.upperBound)
     return newest >= max(supported.lowerBound, other.lowerBound) ? newest : nil
+  }
+
+  /// Returns why this member cannot work with a peer that runs a release and speaks some versions, or nil if it can.
+  static func refusal(of release: String, speaking other: ClosedRange<UInt32>) -> PeerRefusal? {
+    let numbers = release.split(separator: ".").compactMap { Int($0) }
+    let isOld = numbers.count == 3 && numbers.lexicographicallyPrecedes(oldestRelease)
+    if isOld || other.upperBound < supported.lowerBound {
+      let oldest = oldestRelease.map { "\($0)" }.joined(separator: ".")
+      return PeerRefusal(
+        .incompatible,
+        "a member of release \(Version.keelson) cannot work with one of a release before \(oldest);"
+          + " upgrade all members to \(oldest) first")
+    }
+    if common(other) != nil { return nil }
+    return PeerRefusal(
+      .incompatible,
+      "the members speak no common protocol: this one speaks \(supported.lowerBound) to"
+        + " \(supported.upperBound), the other \(other.lowerBound) to \(other.upperBound);"
+        + " upgrade members one release at a time")
   }
 }
 
@@ -32,7 +41,7 @@ public struct PeerHello: Hashable, Sendable {
   public var to: MemberID
   public var protocols: ClosedRange<UInt32>
   public var version: String
-  /// The sender's timeline ID and peer URLs. Earlier releases neither send nor read them.
+  /// The sender's timeline ID and peer URLs.
   public var introduction: PeerIntroduction
 
   public init(
@@ -58,7 +67,7 @@ public struct PeerHello: Hashable, Sendable {
     writer.appendVarint(UInt64(protocols.lowerBound))
     writer.appendVarint(UInt64(protocols.upperBound))
     writer.append(counted: version)
-    if introduction.recordedInstances != nil { writer.append(introduction) }
+    writer.append(introduction)
     return writer.bytes
   }
 
@@ -73,9 +82,13 @@ public struct PeerHello: Hashable, Sendable {
       let newest = UInt32(exactly: try reader.readVarint()), oldest <= newest
     else { throw .malformed }
     let version = try reader.readCountedString()
+    // An old release sends less, and must get a refusal that says so.
+    let introduction = try? reader.readIntroduction(of: from)
+    guard introduction != nil || PeerProtocol.refusal(of: version, speaking: oldest...newest) != nil
+    else { throw .malformed }
     return PeerHello(
       cluster: cluster, from: from, to: to, protocols: oldest...newest, version: version,
-      introduction: reader.isAtEnd ? nil : try reader.readIntroduction(of: from))
+      introduction: introduction)
   }
 }
 
@@ -123,16 +136,13 @@ struct StreamIdentity: Hashable, Sendable {
   var from: MemberID
   var to: MemberID
   var protocolNumber: UInt32
-  /// The sender's data directory ID. Unknown before protocol version `PeerProtocol.instances`.
+  /// The sender's data directory ID.
   var instance: MemberInstance
 
   /// The sender's handshake data, with only its IDs, for use until the full data arrives on the stream.
   var introduction: PeerIntroduction { PeerIntroduction(member: from, instance: instance) }
 
-  var text: String {
-    let text = "\(cluster) \(from) \(to) \(protocolNumber)"
-    return protocolNumber >= PeerProtocol.instances ? text + " \(instance)" : text
-  }
+  var text: String { "\(cluster) \(from) \(to) \(protocolNumber) \(instance)" }
 
   init(
     cluster: ClusterID, from: MemberID, to: MemberID, protocolNumber: UInt32,
@@ -148,10 +158,9 @@ struct StreamIdentity: Hashable, Sendable {
   init?(_ text: String) {
     let parts = ByteString(text).split(
       separator: " ", maxSplits: 5, omittingEmptySubsequences: false)
-    guard (4...5).contains(parts.count), let cluster = UInt64(parts[0], radix: 16),
+    guard parts.count == 5, let cluster = UInt64(parts[0], radix: 16),
       let from = UInt64(parts[1], radix: 16), let to = UInt64(parts[2], radix: 16),
-      let number = UInt32(parts[3]), (number >= PeerProtocol.instances) == (parts.count == 5),
-      let instance = parts.count == 5 ? UInt64(parts[4], radix: 16) : 0
+      let number = UInt32(parts[3]), let instance = UInt64(parts[4], radix: 16)
     else { return nil }
     self.init(
       cluster: ClusterID(cluster), from: MemberID(from), to: MemberID(to), protocolNumber: number,

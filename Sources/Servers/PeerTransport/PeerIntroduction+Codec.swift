@@ -11,9 +11,8 @@ extension ByteWriter {
     if let timeline = introduction.timeline { appendVarint(timeline.rawValue) }
     appendVarint(UInt64(introduction.peerURLs.count))
     for url in introduction.peerURLs { append(counted: url) }
-    let instances = introduction.recordedInstances ?? []
-    appendVarint(UInt64(instances.count))
-    for instance in instances { appendVarint(instance.rawValue) }
+    appendVarint(UInt64(introduction.recordedInstances.count))
+    for instance in introduction.recordedInstances { appendVarint(instance.rawValue) }
     appendVarint(UInt64(introduction.recordedMembers.count))
     for member in introduction.recordedMembers { appendVarint(member.rawValue) }
   }
@@ -23,14 +22,13 @@ extension ByteReader {
   /// Reads a member's handshake data, ignoring trailing fields from later releases.
   mutating func readIntroduction(of member: MemberID) throws(DecodingError) -> PeerIntroduction {
     var introduction = PeerIntroduction(
-      member: member, instance: MemberInstance(rawValue: try readVarint()), recordedInstances: [])
+      member: member, instance: MemberInstance(rawValue: try readVarint()))
     if try readByte() != 0 { introduction.timeline = TimelineID(rawValue: try readVarint()) }
     for _ in 0..<(try readListCount()) { introduction.peerURLs.append(try readCountedString()) }
     for _ in 0..<(try readListCount()) {
-      introduction.recordedInstances?.append(MemberInstance(rawValue: try readVarint()))
+      introduction.recordedInstances.append(MemberInstance(rawValue: try readVarint()))
     }
-    // The data of earlier releases ends here.
-    for _ in 0..<(isAtEnd ? 0 : try readListCount()) {
+    for _ in 0..<(try readListCount()) {
       introduction.recordedMembers.append(MemberID(try readVarint()))
     }
     return introduction
@@ -44,7 +42,7 @@ extension ByteReader {
 }
 
 extension PeerItem {
-  /// Wraps handshake data as the first item of a frame. It is the payload of a ping, which earlier releases just echo.
+  /// Wraps handshake data as the first item of a frame. It is the payload of a ping.
   init(_ introduction: PeerIntroduction) {
     var writer = ByteWriter(capacity: 128)
     writer.append(introduction)

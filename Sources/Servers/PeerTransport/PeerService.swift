@@ -83,16 +83,8 @@ final class PeerService: Sendable {
       peerHandler.noteMisaddressed(hello.introduction)
       return refusal
     }
-    if PeerProtocol.common(hello.protocols) == nil {
-      return .incompatible(
-        theirs: "\(hello.protocols.lowerBound) to \(hello.protocols.upperBound)")
-    }
-    if let refusal = PeerRefusal(peerHandler.admit(hello.introduction), of: hello.from) {
-      return refusal
-    }
-    // Reject an outdated peer explicitly, so that its own log shows why `PeerDialer` does not connect to it.
-    let isOutdated = hello.protocols.upperBound < PeerProtocol.introductions
-    return isOutdated && peerHandler.introduction.timeline != nil ? .outdated : nil
+    return PeerProtocol.refusal(of: hello.version, speaking: hello.protocols)
+      ?? PeerRefusal(peerHandler.admit(hello.introduction), of: hello.from)
   }
 
   /// Returns the error if a connection has reached the wrong cluster or member, and otherwise nil.

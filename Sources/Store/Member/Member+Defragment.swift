@@ -24,7 +24,7 @@ package enum FreedBytesField {
     return writer.bytes
   }
 
-  /// Reads the field from a response without its header. Returns nil for that of etcd, or of an earlier release.
+  /// Reads the field from a response without its header. Returns nil for that of etcd.
   package static func read(from fields: Bytes) -> Int64? {
     var reader = ByteReader(fields)
     guard (try? reader.readVarint()) == tag, let number = try? reader.readVarint() else {

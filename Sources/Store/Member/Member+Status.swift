@@ -34,7 +34,7 @@ extension Member {
   /// The highest version of the log and state formats that all members support.
   public var level: FeatureLevel { shared.cluster.withLock { $0.level } }
 
-  /// The random ID of the store's history. Nil until all members run a release that supports timelines.
+  /// The random ID of the store's history. Nil until the first leader has assigned it.
   public var timeline: TimelineID? { shared.history.timeline }
 
   /// Returns the newest revision written by `time`, even if it is compacted. Nil if no time that early is recorded.
@@ -75,9 +75,9 @@ extension Member {
     shared.serves.load(ordering: .acquiring) && shared.hasJoined.load(ordering: .acquiring)
   }
 
-  /// Whether `store` holds the cluster's data. A member without data must not serve its empty store before it has
-  /// joined. Cost: one atomic load.
-  public var hasData: Bool { shared.hasData.load(ordering: .acquiring) }
+  /// Whether `store` holds data that clients may see. A member must serve neither its empty store before it has
+  /// joined, nor an old one before its migration. Cost: a lock.
+  public var hasData: Bool { shared.hasData.load(ordering: .acquiring) && level >= .oldestServed }
 
   /// Whether some calls must be rejected, because the member has no leader or no data, is a learner, or may be corrupt.
   /// Cost: one atomic load.

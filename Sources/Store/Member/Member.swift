@@ -160,12 +160,6 @@ public final class Member: Sendable {
       to: shared, here: inlineRunner, completion)
   }
 
-  /// Adds the author of a change to its proposer, once all members can record it.
-  public func attribute(_ proposer: CommandAuthor, to author: ChangeAuthor?) -> CommandAuthor {
-    guard let author, level >= .authors else { return proposer }
-    return .attributed(proposer, to: author)
-  }
-
   static func submit(
     _ command: Command, by author: CommandAuthor, at now: MonotonicTime, within timeout: Duration,
     to shared: SharedMemberState, here inlineRunner: InlineIterationRunner? = nil,
@@ -176,10 +170,6 @@ public final class Member: Sendable {
     let bytes = payload.count - author.attributionBytes
     let bytesMax = shared.configuration.commandBytes
     if let batch = command.batch {
-      // The level never falls, so the leader need not check it again.
-      guard shared.cluster.withLock({ $0.level }) >= .batches else {
-        return completion(.failure(.batchesUnsupported), nil)
-      }
       guard bytes <= BatchLimits.bytesMax, batch.fitsInBatch(putBytesMax: bytesMax) else {
         return completion(.failure(.requestTooLarge), nil)
       }

@@ -1,6 +1,6 @@
 package import KeelsonPrimitives
 
-/// The keys that `keelsonctl mirror` keeps in its copy. They are among the `RootKeys`.
+/// The keys that a mirror keeps in its copy. They are among the `RootKeys`.
 package enum MirrorKeys {
   package static let prefix = Bytes("/keelson/kubernetes/mirror/".utf8)
   /// A store that has started with this key is a copy.

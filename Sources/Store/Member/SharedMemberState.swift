@@ -158,7 +158,7 @@ final class SharedMemberState: Sendable {
     serves.store(replica.isAvailable, ordering: .releasing)
     isServingLeader.store(replica.isServing, ordering: .releasing)
     isRestricted.store(
-      replica.leader == .none || !replica.isVoter || replica.isRecovering
+      replica.leader == .none || !replica.isVoter || replica.isRecovering || replica.needsMigration
         || !hasData.load(ordering: .relaxed) || isQuarantined.load(ordering: .acquiring),
       ordering: .relaxed)
   }
@@ -183,7 +183,10 @@ final class SharedMemberState: Sendable {
   var isLeading: Bool { leader.load(ordering: .relaxed) == id.rawValue }
 
   /// The feature level to publish. None keeps the cluster at its level until an upgrade is finalized.
-  var publishedLevel: FeatureLevel { cluster.withLock { $0.level } < .newest ? .unknown : .newest }
+  var publishedLevel: FeatureLevel {
+    let newest = configuration.newestLevel
+    return cluster.withLock { $0.level } < newest ? .unknown : newest
+  }
 
   /// Checks whether the cluster has this member's current name, client URLs and feature level.
   func noteAttributes() {

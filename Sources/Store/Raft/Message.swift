@@ -55,7 +55,7 @@ public struct Message: Hashable, Sendable {
   /// The sender's term. Pre-vote requests and granted pre-votes carry the term of the proposed election instead.
   public var term: Term
   public var content: Content
-  /// The ID of the sender's data directory. Unknown if the sender runs an earlier release.
+  /// The ID of the sender's data directory.
   public var instance: MemberInstance
 
   public init(

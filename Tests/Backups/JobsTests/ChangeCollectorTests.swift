@@ -18,7 +18,6 @@ struct ChangeCollectorTests {
     configuration.keepsJournal = true
     let member = try Member.start(configuration: configuration)
     defer { member.stop() }
-    try await waitUntil("the level") { member.level >= .batches }
     var position = member.store.position(at: Revision(1), index: member.store.appliedIndex)
 
     var batch = TransactionOperation()

@@ -56,12 +56,6 @@ struct CodecTests {
       message(.max, .campaignNow), message(0, .deposed),
       message(3, .lostState(MemberInstance(rawValue: 5))),
       message(3, .demoted(MemberInstance(rawValue: .max), at: LogIndex(9))),
-    ] + instanceMessages
-  }
-
-  /// The messages that the first protocol versions lack.
-  static var instanceMessages: [Message] {
-    [
       message(3, .admitted(MemberInstance(rawValue: 1 << 40))), message(1, .hasBegun),
       message(1, .bootstrap(isNormal: true)), message(1, .bootstrap(isNormal: false)),
       message(3, .superseded(MemberInstance(rawValue: 5), at: LogIndex(300))),
@@ -74,7 +68,7 @@ struct CodecTests {
   func roundTrip() throws {
     let items =
       Self.messages.map { PeerItem.message($0) } + [
-        .request(number: 5, .propose, [1, 2, 3]),
+        .request(number: 5, .proposeInTerm, [1, 2, 3]),
         .request(number: .max, PeerMethod(rawValue: 0), []),
         .reply(number: 5, .success([4])),
         .reply(number: 6, .failure(PeerRefusal(.notLeader, "not the leader: ü"))),
@@ -83,56 +77,12 @@ struct CodecTests {
     #expect(try PeerFrame.decode(frame, from: Self.from, to: Self.to) == items)
   }
 
-  @Test("a member with only the first protocol version gets votes and requests in that format")
-  func olderProtocol() throws {
-    for (content, withoutMark) in [
-      (
-        Message.Content.voteRequest(
-          VoteRequest(last: Self.entryID(41, 7), isPreVote: true, committed: Self.entryID(40, 7))),
-        Message.Content.voteRequest(VoteRequest(last: Self.entryID(41, 7), isPreVote: true))
-      ),
-      (
-        .voteResponse(VoteResponse(isGranted: true, committed: Self.entryID(40, 7))),
-        .voteResponse(VoteResponse(isGranted: true))
-      ),
-      (
-        .readRequest(ReadContext(rawValue: 2), confirms: true),
-        .readRequest(ReadContext(rawValue: 2), confirms: false)
-      ),
-    ] {
-      let frame = PeerFrame.encode([.message(Self.message(9, content))], speaking: 1)
-      #expect(
-        try PeerFrame.decode(frame, from: Self.from, to: Self.to) == [
-          .message(Self.message(9, withoutMark))
-        ])
-      // The flags that the older decoder knows.
-      #expect(try #require(frame.last) & ~3 == 0)
-    }
-  }
-
-  @Test("a member that does not support instances is sent no instance data")
-  func withoutInstances() throws {
-    let frame = PeerFrame.encode(Self.instanceMessages.map { .message($0) }, speaking: 2)
-    #expect(try PeerFrame.decode(frame, from: Self.from, to: Self.to).isEmpty)
-    let beat = Message.Content.heartbeat(
-      commit: LogIndex(12), round: HeartbeatRound(rawValue: 4), acknowledged: Self.entryID(13, 4))
-    let plain = Message.Content.heartbeat(
-      commit: LogIndex(12), round: HeartbeatRound(rawValue: 4), acknowledged: .zero)
-    let old = PeerFrame.encode([.message(Self.message(9, beat))], speaking: 2)
-    #expect(
-      try PeerFrame.decode(old, from: Self.from, to: Self.to) == [.message(Self.message(9, plain))])
-  }
-
   @Test("a stream's messages are attributed to the instance in its header")
   func instances() throws {
     let instance = MemberInstance(rawValue: 0xAB)
     let identity = StreamIdentity(
-      cluster: ClusterID(7), from: Self.from, to: Self.to, protocolNumber: 3, instance: instance)
+      cluster: ClusterID(7), from: Self.from, to: Self.to, protocolNumber: 4, instance: instance)
     #expect(StreamIdentity(identity.text) == identity)
-    let old = StreamIdentity(
-      cluster: ClusterID(7), from: Self.from, to: Self.to, protocolNumber: 2)
-    #expect(old.text.split(separator: " ").count == 4 && StreamIdentity(old.text) == old)
-    #expect(StreamIdentity(old.text + " ab") == nil)
     let frame = PeerFrame.encode([.message(Self.message(1, .deposed))])
     guard
       case .message(let message)? = try PeerFrame.decode(
@@ -201,14 +151,10 @@ struct CodecTests {
   func greetings() throws {
     var hello = PeerHello(
       cluster: ClusterID(5), from: Self.from, to: Self.to, protocols: 1...4, version: "1.2.3")
-    let earlier = hello.encoded()
-    #expect(try PeerHello.decode(earlier) == hello)
     hello.introduction = PeerIntroduction(
       member: Self.from, instance: MemberInstance(rawValue: .max),
       timeline: TimelineID(rawValue: 0),
       peerURLs: ["http://a:1", "https://b:2"], recordedInstances: [MemberInstance(rawValue: 3)])
-    // Earlier releases read this prefix, and ignore the rest.
-    #expect(hello.encoded().starts(with: earlier))
     #expect(try PeerHello.decode(hello.encoded() + [1, 2, 3]) == hello)
     let welcome = PeerWelcome(protocolNumber: 3, version: "x")
     #expect(try PeerWelcome.decode(PeerWelcome.encode(.success(welcome))) == .success(welcome))

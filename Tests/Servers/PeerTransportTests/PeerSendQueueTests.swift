@@ -62,7 +62,7 @@ struct PeerSendQueueTests {
   func expiry() {
     var queue = PeerSendQueue(limitBytes: 10_000)
     let now = ContinuousClock.Instant.now
-    #expect(Self.sendRequest(.propose, [1], now + .seconds(1), &queue))
+    #expect(Self.sendRequest(.proposeInTerm, [1], now + .seconds(1), &queue))
     #expect(Self.sendRequest(.leases, [2], now + .seconds(9), &queue))
     let expired = queue.removeCalls(before: now + .seconds(2))
     #expect(expired.count == 1)
@@ -75,10 +75,10 @@ struct PeerSendQueueTests {
   func loss() {
     var queue = PeerSendQueue(limitBytes: 10_000)
     let deadline = ContinuousClock.Instant.now + .seconds(1)
-    #expect(Self.sendRequest(.propose, [1], deadline, &queue))
+    #expect(Self.sendRequest(.proposeInTerm, [1], deadline, &queue))
     let rest = queue.take(upTo: 1_000)
     #expect(rest.count == 1)
-    #expect(Self.sendRequest(.propose, [2], deadline, &queue))
+    #expect(Self.sendRequest(.proposeInTerm, [2], deadline, &queue))
     #expect(Self.put(10, into: &queue))
     let dropped = queue.removeAll()
     #expect(dropped.calls.map(\.isSent) == [true, false])

@@ -67,7 +67,7 @@ struct PeerTransportTests {
     try await pair(patient) { first, second in
       second.peerHandler.state.withLock { $0.pauseSeconds = 5 }
       let payload = Bytes(repeating: 1, count: 2 * PeerLimits.peerShortCallBytes)
-      let response = try await first.sendRequest(second.id, .propose, payload).get()
+      let response = try await first.sendRequest(second.id, .proposeInTerm, payload).get()
       #expect(response.count == payload.count)
     }
   }
@@ -109,7 +109,7 @@ struct PeerTransportTests {
       protocolNumber: PeerProtocol.supported.upperBound)
     let stream = try await connection.openStream(
       PeerPath.messages, headers: [(ByteString(StreamIdentity.header), ByteString(identity.text))])
-    try await stream.send(PeerFrame.encode([.request(number: 1, .propose, [1])]))
+    try await stream.send(PeerFrame.encode([.request(number: 1, .proposeInTerm, [1])]))
     #expect(try await stream.receive() != nil)
     member.peerHandler.state.withLock { $0.removed = [leader] }
     let messages = [
@@ -137,7 +137,7 @@ struct PeerTransportTests {
         }
         first.transport.update([second.description()])
         first.transport.send([first.message(to: second.id, term: term)])
-        return await first.sendRequest(second.id, .propose, [1])
+        return await first.sendRequest(second.id, .proposeInTerm, [1])
       }
       #expect(await send(term: 1, timeline: nil) == .success([1]))
       #expect(await send(term: 2, timeline: 5) == .success([1]))
@@ -172,7 +172,7 @@ struct PeerTransportTests {
         for number in 0..<200 {
           group.addTask {
             let payload = Bytes(repeating: UInt8(number), count: number * 300) + [1]
-            let reply = await first.sendRequest(second.id, .propose, payload)
+            let reply = await first.sendRequest(second.id, .proposeInTerm, payload)
             #expect(reply == .success(payload.reversed()))
           }
         }
@@ -180,7 +180,7 @@ struct PeerTransportTests {
       #expect(
         await first.sendRequest(second.id, .hash, [])
           == .failure(.refused(PeerRefusal(.unknownMethod, "the method is not known"))))
-      #expect(await first.sendRequest(MemberID(77), .propose, []) == .failure(.unreachable))
+      #expect(await first.sendRequest(MemberID(77), .proposeInTerm, []) == .failure(.unreachable))
       #expect(
         await first.sendRequest(second.id, .leases, [], timeout: .milliseconds(80))
           == .failure(.timeout))
@@ -190,7 +190,7 @@ struct PeerTransportTests {
   @Test("a broken connection is re-established, and the lost messages are reported")
   func reconnection() async throws {
     try await pair { first, second in
-      #expect(await first.sendRequest(second.id, .propose, [1]) == .success([1]))
+      #expect(await first.sendRequest(second.id, .proposeInTerm, [1]) == .success([1]))
       await second.stopReading()
       try await waitUntil("a report") {
         first.transport.send([first.message(to: second.id, term: 1)])
@@ -199,11 +199,11 @@ struct PeerTransportTests {
       try await waitUntil("a refusal to try") { first.transport.peers.first?.isConnected == false }
       // The two connections fail one after the other. A call on the one that is still open is lost.
       try await waitUntil("calls to be refused") {
-        await first.sendRequest(second.id, .propose, [1]) == .failure(.unreachable)
+        await first.sendRequest(second.id, .proposeInTerm, [1]) == .failure(.unreachable)
       }
       try await second.listen()
       try await waitUntil("a connection") { first.transport.peers.first?.isConnected == true }
-      #expect(await first.sendRequest(second.id, .propose, [2]) == .success([2]))
+      #expect(await first.sendRequest(second.id, .proposeInTerm, [2]) == .success([2]))
       let status = try #require(first.transport.peers.first)
       #expect(status.version == Version.keelson)
       #expect(status.protocolNumber == PeerProtocol.supported.upperBound)
@@ -295,40 +295,43 @@ struct PeerTransportTests {
     let hello = PeerHello(
       cluster: ClusterID(7), from: MemberID(1), to: MemberID(2), protocols: 8...9, version: "9")
     let reply = try await connection.unary(PeerPath.hello, message: hello.encoded())
-    #expect(
-      try PeerWelcome.decode(reply) == .failure(.incompatible(theirs: "8 to 9")))
+    let refusal = try #require(throws: PeerRefusal.self) { try PeerWelcome.decode(reply).get() }
+    #expect(refusal.message.contains("this one speaks 4 to 4, the other 8 to 9"))
     await connection.close()
     await member.stop()
   }
 
-  @Test("a member with a timeline has no connection with a release that cannot compare histories")
-  func outdated() async throws {
+  @Test(
+    "a release before 0.4.0 is refused in both directions, with the way to go",
+    arguments: [("0.1.0", 3 as UInt32), ("0.3.0", 4)])
+  func outdated(release: String, number: UInt32) async throws {
+    let advice = "upgrade all members to 0.4.0 first"
     let member = TestMember(2)
     try await member.listen()
     var old = ServerConfiguration()
     old.calls.registerUnary(PeerPath.hello) { call, _ in
-      call.finish(PeerWelcome.encode(.success(PeerWelcome(protocolNumber: 3, version: "0.1.0"))))
-    }
-    old.calls.register(PeerPath.messages) { call in
-      call.onMessage = { _ in call.send(PeerFrame.encode([])) }
+      call.finish(
+        PeerWelcome.encode(.success(PeerWelcome(protocolNumber: number, version: release))))
     }
     let server = HTTPServer()
     let address = try await server.bind(to: .tcp(host: "127.0.0.1", port: 0), configuration: old)
     var route = TestMember(1).description()
     route.peerURLs = ["http://\(address)"]
     member.transport.update([route])
-    try await waitUntil("a connection") { member.transport.peers.first?.isConnected == true }
-    member.peerHandler.state.withLock { $0.introduction.timeline = TimelineID(rawValue: 5) }
-    member.transport.update([route])
     try await waitUntil("the refusal") {
-      member.peerHandler.state.withLock { $0.refusals.first } == .outdated
+      member.peerHandler.state.withLock { $0.refusals.first }?.message.hasSuffix(advice) == true
     }
+
     let connection = try await ClientConnection.connect(
       to: try #require(PeerURL(member.description().peerURLs[0])).endpoint)
     let hello = PeerHello(
-      cluster: ClusterID(7), from: route.id, to: member.id, protocols: 1...3, version: "0.1.0")
-    let response = try await connection.unary(PeerPath.hello, message: hello.encoded())
-    #expect(try PeerWelcome.decode(response) == .failure(.outdated))
+      cluster: ClusterID(7), from: route.id, to: member.id, protocols: 1...number, version: release)
+    // These releases end the handshake earlier.
+    let response = try await connection.unary(
+      PeerPath.hello, message: Bytes(hello.encoded().dropLast()))
+    let refusal = try #require(throws: PeerRefusal.self) { try PeerWelcome.decode(response).get() }
+    #expect(refusal.message.hasSuffix(advice))
+    #expect(PeerProtocol.refusal(of: "0.4.0", speaking: 1...4) == nil)
     await connection.close()
     await member.stop()
     await server.shutdown(graceSeconds: 0)
@@ -390,7 +393,7 @@ struct PeerTransportTests {
     try await pair { first, second in
       let registry = MetricRegistry()
       first.transport.register(in: registry)
-      #expect(await first.sendRequest(second.id, .propose, [1]) == .success([1]))
+      #expect(await first.sendRequest(second.id, .proposeInTerm, [1]) == .success([1]))
       try await waitUntil("both connections") { first.transport.peers.first?.isConnected == true }
       try await waitUntil("a ping") { first.transport.peers.first?.roundTrip != nil }
       let text = registry.exposition()
@@ -429,7 +432,7 @@ struct PeerTransportTests {
     ] {
       let other = TestMember(1) { $0.clientTLS = tls }
       other.transport.update([member.description(isSecure: true)])
-      let reply = await other.sendRequest(member.id, .propose, [1])
+      let reply = await other.sendRequest(member.id, .proposeInTerm, [1])
       #expect(reply == (isWelcome ? .success([1]) : .failure(.unreachable)))
       await other.stop()
     }

@@ -72,7 +72,7 @@ final class RecordingInbox: PeerHandler {
     reply: @escaping @Sendable (Result<Bytes, PeerRefusal>) -> Void
   ) {
     switch method {
-    case .propose:
+    case .proposeInTerm:
       let seconds = state.withLock { $0.pauseSeconds }
       if seconds > 0 { sleep(seconds) }
       reply(.success(payload.reversed()))

@@ -17,17 +17,11 @@ struct BatchTests {
     return .store(.transaction(batch))
   }
 
-  private func ready(_ cluster: TestCluster) async throws -> Member {
-    let leader = try await cluster.leader()
-    try await waitUntil("the level") { cluster.members.values.allSatisfy { $0.level >= .batches } }
-    return leader
-  }
-
   @Test("pass through a follower, and a watch resumes at each of their revisions")
   func follower() async throws {
     let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }
-    _ = try await ready(cluster)
+    _ = try await cluster.leader()
     let follower = try await cluster.followers()[0]
     let outcome = try await follower.applyCommand(Self.batch(200, bytes: 15_000)).get()
     guard case .store(.transaction(let result)) = outcome else { throw ProposalError.corrupt }
@@ -54,7 +48,7 @@ struct BatchTests {
   func isolation() async throws {
     let cluster = try TestCluster(["a"])
     defer { cluster.stopAll() }
-    let member = try await ready(cluster)
+    let member = try await cluster.leader()
     let count = 2 * StoreLimits.rangeSliceRecords
     for round in 1...10 {
       member.propose(Self.batch(count, fill: UInt8(round))) { result, _ in
@@ -76,7 +70,7 @@ struct BatchTests {
   func limits() async throws {
     let cluster = try TestCluster(["a"]) { $0.quotaBytes = 1_000_000 }
     defer { cluster.stopAll() }
-    let member = try await ready(cluster)
+    let member = try await cluster.leader()
     let oversized = [
       Self.batch(BatchLimits.operationsMax + 1), Self.batch(1, bytes: 3 << 20),
       Self.batch(64, bytes: 1 << 20),
@@ -90,16 +84,4 @@ struct BatchTests {
     #expect(member.store.currentRevision == Revision(8))
   }
 
-  @Test("are refused until every member is known to read them")
-  func level() async throws {
-    let cluster = try TestCluster([])
-    defer { cluster.stopAll() }
-    try ReleasedDataTests.unpack(into: cluster.directory.path)
-    for name in ["a", "b", "c"] { cluster.configurations[name] = cluster.configuration(name) }
-    for name in ["a", "b"] { try cluster.start(name) }
-    #expect(try await cluster.leader().applyCommand(Self.batch(2)).error == .batchesUnsupported)
-
-    try cluster.start("c")
-    #expect(try await ready(cluster).applyCommand(Self.batch(2)).isSuccess)
-  }
 }

@@ -196,7 +196,7 @@ struct BudgetTests {
     #expect(member.alarms == [])
   }
 
-  @Test("a member of an earlier release reads a group's refusal as a full store")
+  @Test("the cause of a group's refusal follows the list of refusals on the wire")
   func wire() throws {
     let plain = PeerCallCodec.encode(refusals: [
       (3, .noSpace), (4, .noLeader), (7, .noSpace), (8, .noSpace),

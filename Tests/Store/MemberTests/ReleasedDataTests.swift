@@ -2,25 +2,31 @@ import Glibc
 import KeelsonAccess
 import KeelsonEnvironment
 import KeelsonMVCC
-import KeelsonMember
 import KeelsonPrimitives
 import KeelsonRaft
 import KeelsonReplicaCore
 import KeelsonTestSupport
 import Testing
 
+@testable import KeelsonMember
+
 /// Data that an earlier release has written is fully readable by this one.
 @Suite("Data of earlier releases")
 struct ReleasedDataTests {
   /// Unpacks the fixture, which `Released/README.md` describes.
   static func unpack(level: Int = 1, into directory: String) throws {
+    try unpack("member-\(level)", into: directory)
+  }
+
+  private static func unpack(_ name: String, into directory: String) throws {
     let folder = #filePath.split(separator: "/").dropLast().joined(separator: "/")
-    let status = system("tar -xzf /\(folder)/Released/member-\(level).tar.gz -C \(directory)")
+    let status = system("tar -xzf /\(folder)/Released/\(name).tar.gz -C \(directory)")
     try #require(status == 0)
   }
 
   private static func expectHistory(_ member: Member, _ revision: Int64, hash: UInt32) throws {
     let store = member.store
+    #expect(member.level == .oldestServed)
     #expect(store.currentRevision == Revision(revision))
     #expect(store.compactedRevision == Revision(30))
     #expect(try store.hashKV(at: Revision(revision)).hash == hash)
@@ -55,6 +61,7 @@ struct ReleasedDataTests {
     let member = try Member.start(
       configuration: MemberConfiguration(dataDirectory: directory.path + "/data"))
     defer { member.stop() }
+    #expect(member.level == .oldestServed)
     #expect(member.timeline == TimelineID("603191affe63d9fd"))
     #expect(try member.store.hashKV().hash == 2_650_645_726)
     // The first time is from the engine, and the second from the log.
@@ -77,6 +84,55 @@ struct ReleasedDataTests {
     let records = try member.store.range(RangeOperation(.prefix(Bytes("k".utf8)))).records
     #expect(records.map(\.revision.main.rawValue) == [3, 5])
     #expect(try member.value("old") == nil)
+    #expect(member.level == .oldestServed)
+  }
+
+  @Test(
+    "of 0.4.0 has the history that 0.4.0 hashed, also if it was held at level 4",
+    arguments: [("data", 218 as Int64, 1_244_984_536 as UInt32), ("held", 7, 1_847_799_319)])
+  func lastRelease(name: String, revision: Int64, hash: UInt32) async throws {
+    let directory = TemporaryDirectory()
+    try Self.unpack("release-0.4.0", into: directory.path)
+    let member = try Member.start(
+      configuration: MemberConfiguration(dataDirectory: directory.path + "/" + name))
+    defer { member.stop() }
+    #expect(member.level == .oldestServed)
+    #expect(member.store.currentRevision == Revision(revision))
+    #expect(try member.store.hashKV().hash == hash)
+    #expect(member.upgrades.isHeld == (name == "held"))
+    #expect(await member.put("late", "2").isSuccess)
+  }
+
+  @Test("of a cluster of 0.4.0 opens, and its member that was away catches up")
+  func lastReleaseCluster() async throws {
+    let cluster = try TestCluster([])
+    defer { cluster.stopAll() }
+    try Self.unpack("release-0.4.0", into: cluster.directory.path)
+    for name in ["a", "b", "c"] {
+      cluster.configurations[name] = cluster.configuration(name)
+      try cluster.start(name)
+    }
+    try await cluster.converge()
+    for member in cluster.members.values {
+      #expect(try member.store.hashKV(at: Revision(9)).hash == 1_278_616_675)
+    }
+    try await cluster["c"].putEventually("away", "4")
+  }
+
+  @Test("is not served by a member that has no quorum for the migration")
+  func withoutQuorum() async throws {
+    let cluster = try TestCluster([])
+    defer { cluster.stopAll() }
+    try Self.unpack(into: cluster.directory.path)
+    for name in ["a", "b"] { cluster.configurations[name] = cluster.configuration(name) }
+    try cluster.start("a")
+    #expect(cluster["a"].level == .first)
+    #expect(!cluster["a"].hasData)
+
+    // The third member stays away.
+    try cluster.start("b")
+    try await waitUntil("the migration") { cluster.members.values.allSatisfy(\.hasData) }
+    try await cluster["a"].putEventually("away", "6")
   }
 
   @Test("opens in a cluster of three, which catches up and then records its members' instances")

@@ -11,9 +11,9 @@ struct ReleasedFormatTests {
   @Test("the key of a hold stops the clock of an upgrade")
   func upgradeHold() async throws {
     let directory = TemporaryDirectory()
-    try ReleasedDataTests.unpack(level: 4, into: directory.path)
-    let member = try Member.start(
-      configuration: MemberConfiguration(dataDirectory: directory.path + "/data"))
+    var configuration = MemberConfiguration(dataDirectory: directory.path + "/data")
+    configuration.newestLevel = FeatureLevel(rawValue: FeatureLevel.newest.rawValue + 1)
+    let member = try Member.start(configuration: configuration)
     defer { member.stop() }
     #expect(member.upgrades.secondsLeft != nil)
 

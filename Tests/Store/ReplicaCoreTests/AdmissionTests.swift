@@ -114,23 +114,6 @@ struct AdmissionTests {
     #expect(first.replica?.hasUnappliedMembership == true)
   }
 
-  @Test(
-    "keeps its feature level through --force-new-cluster, if that has timelines",
-    arguments: [(FeatureLevel.first, FeatureLevel.timelines), (.batches, .batches)])
-  func levelAfterForce(before: FeatureLevel, after: FeatureLevel) throws {
-    var members = [1, 2].map {
-      ClusterMember(id: MemberID($0), name: "m", peerURLs: [], clientURLs: [], isLearner: false)
-    }
-    members[0].level = .newest
-    let engine = MemoryEngine()
-    var batch = EngineBatch()
-    let cluster = ClusterState(cluster: ClusterID(rawValue: 5), members: members, level: before)
-    ClusterTable.bootstrap(cluster, term: .zero, into: &batch)
-    try engine.apply(batch)
-    try ClusterTable.reduce(engine, to: members[0].id, instance: .unknown, lastIndex: .zero)
-    #expect(try ClusterTable.load(engine).state.level == after)
-  }
-
   @Test("is not admitted by the other member of two if an instance of it has taken part before")
   func secondRanBefore() throws {
     let group = try ReplicaGroup(2)

@@ -70,14 +70,6 @@ struct LeaderChangeTests {
     #expect(leader.replica?.store.currentRevision == Revision(1))
   }
 
-  @Test("has an unknown outcome if the leader's release could append it in a later term")
-  func earlierRelease() throws {
-    group.step(follower, .leaderIgnoresTerms(try #require(leader.replica?.term)))
-    let write = group.propose(Self.put, at: follower)
-    try transfer(to: successor)
-    #expect(throws: ProposalError.leaderChanged) { try follower.responses[write]?.get() }
-  }
-
   @Test("may be repeated if it arrives during a transfer")
   func duringTransfer() throws {
     group.step(leader, .transferLeadership(to: successor.id))

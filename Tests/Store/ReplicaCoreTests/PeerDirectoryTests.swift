@@ -140,14 +140,14 @@ struct PeerDirectoryTests {
     #expect(allows(.lostState(MemberInstance(rawValue: 201))))
   }
 
-  @Test("an earlier release is accepted by its instance, or while the cluster has no timeline")
-  func earlierRelease() {
+  @Test("a peer that names no history is accepted only by its instance")
+  func withoutHistory() {
     func verdict(instance: UInt64, timeline: TimelineID?) -> PeerVerdict {
       Self.directory(of: 3, timeline: timeline).verdict(
         on: PeerIntroduction(member: MemberID(1), instance: MemberInstance(rawValue: instance)))
     }
     #expect(verdict(instance: 101, timeline: Self.timeline) == .accepted)
-    #expect(verdict(instance: 201, timeline: nil) == .accepted)
+    #expect(verdict(instance: 201, timeline: nil) == .unverified)
     #expect(verdict(instance: 201, timeline: Self.timeline) == .unverified)
   }
 

@@ -96,30 +96,6 @@ struct TimelineTests {
     #expect(leader.replica?.appliedIndex.rawValue == before.rawValue + 6)
   }
 
-  @Test("are not written while a member of an older release may read the log")
-  func olderLevel() throws {
-    let group = try ReplicaGroup(3, level: .instances)
-    group.wallTime = Self.time(0)
-    try group.settle()
-    let leader = try #require(group.leader)
-    let replica = try #require(leader.replica)
-    let before = replica.appliedIndex
-    group.wallTime = Self.time(10)
-    group.sleep(seconds: 1)
-    group.propose(Self.put, at: leader)
-    #expect(replica.appliedIndex == before.next && replica.history.timeline == nil)
-    // The member's own estimates stand in for the marks.
-    #expect(replica.history.revision(at: Self.time(5), current: Revision(2)) == Revision(1))
-    #expect(try RevisionTimes(leader.engine).spans.isEmpty)
-    for machine in group.machines {
-      let attributes = Command.memberAttributes(
-        machine.id, name: "m", clientURLs: [], level: .timelines)
-      group.propose(attributes, at: leader)
-    }
-    #expect(replica.history.timeline != nil)
-    #expect(replica.store.currentRevision == Revision(2))
-  }
-
   @Test("after a restore, no read is served before the revision has jumped")
   func fork() throws {
     let group = try ReplicaGroup(3)

@@ -65,7 +65,8 @@ final class World {
       id: Self.member, name: "", peerURLs: ["http://localhost:2380"], clientURLs: [],
       isLearner: false)
     ClusterTable.bootstrap(
-      ClusterState(cluster: ClusterID(rawValue: 5), members: [only]), term: .zero, into: &batch)
+      ClusterState(cluster: ClusterID(rawValue: 5), members: [only], level: .newest), term: .zero,
+      into: &batch)
     do {
       try engine.apply(batch)
       try engine.flush()

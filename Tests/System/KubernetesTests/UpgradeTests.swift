@@ -8,8 +8,10 @@ import Testing
 struct UpgradeTests {
   private static let previous = ProcessInfo.processInfo.environment["KEELSON_PREVIOUS"] ?? ""
 
-  @Test("keeps the store's feature level until it is finalized")
-  func finalizing() async throws { try await runPythonTests("upgrades/finalizing") }
+  @Test("keeps the store's feature level until it is finalized", .testHooks)
+  func finalizing() async throws {
+    try await runPythonTests("upgrades/finalizing", environment: ["TEST_NEWEST_LEVEL": "6"])
+  }
 
   @Test(
     "can be undone and repeated under writes",

@@ -32,7 +32,7 @@ public struct BackupManifest: Hashable, Sendable {
   public internal(set) var recordCount: Int64 = 0
   /// The `LiveHash` of its records. Earlier releases wrote none.
   package internal(set) var liveHash: UInt32?
-  /// The store's feature level. Earlier releases and `backup create` write none.
+  /// The store's feature level, which a restore must keep once there are several to serve. `backup create` writes none.
   var level: FeatureLevel?
 
   private static let format: Int64 = 1

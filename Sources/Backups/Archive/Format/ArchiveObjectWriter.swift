@@ -4,7 +4,6 @@ internal import KeelsonSnapshotFile
 /// Writes entries as one compressed and protected object. It holds one frame in memory.
 struct ArchiveObjectWriter {
   private let upload: any TargetUpload
-  private let storesAuthors: Bool
   private var codec: FrameCodec
   private var pending = ByteWriter()
   /// The sizes so far, before and after compression.
@@ -12,18 +11,13 @@ struct ArchiveObjectWriter {
   private(set) var storedBytes: Int64 = 0
 
   init(_ name: String, in archive: Archive, to upload: any TargetUpload) throws {
-    (self.upload, storesAuthors) = (upload, archive.storesAuthors)
-    codec = FrameCodec(writing: name, keys: archive.keys, format: storesAuthors ? 2 : 1)
+    self.upload = upload
+    codec = FrameCodec(writing: name, keys: archive.keys)
     try store(codec.header)
   }
 
   mutating func append(_ entry: ArchiveEntry) throws {
-    if !storesAuthors, case .record(var record) = entry {
-      record.author = nil
-      ArchiveEntry.record(record).append(to: &pending)
-    } else {
-      entry.append(to: &pending)
-    }
+    entry.append(to: &pending)
     if pending.count > ArchiveLimits.frameBytes { try writeFrames(isLast: false) }
   }
 

@@ -25,9 +25,9 @@ struct FrameCodec {
   private var number: UInt64 = 0
 
   /// Creates the codec of a new object.
-  init(writing name: String, keys: ArchiveKeys, format: UInt8 = Self.format) {
+  init(writing name: String, keys: ArchiveKeys) {
     let salt = (0..<32).map { _ in UInt8.random(in: .min ... .max) }
-    var writer = ByteWriter(appendingTo: Self.magic + [format, keys.all.isEmpty ? 0 : 1])
+    var writer = ByteWriter(appendingTo: Self.magic + [Self.format, keys.all.isEmpty ? 0 : 1])
     writer.append(keys.all.first?.id ?? Bytes(repeating: 0, count: ArchiveKeys.idBytes))
     writer.append(salt)
     writer.appendBigEndian(UInt16(name.utf8.count))
@@ -54,8 +54,6 @@ struct FrameCodec {
     let secret = try keys.secret(withID: Self.keyID(inHeader: fixed), for: name)
     self.init(header: fixed + written, secret: secret)
   }
-
-  static func storesAuthors(header: Bytes) -> Bool { !header.starts(with: magic + [1]) }
 
   /// Returns the key's ID, or nil if the object is not encrypted.
   static func keyID(inHeader header: Bytes) -> Bytes? {

@@ -1,7 +1,7 @@
 package import KeelsonEnvironment
 package import KeelsonPrimitives
 
-/// What `keelsonctl mirror` records in its copy, with each write (ADR 35).
+/// What a mirror records in its copy, with each write (ADR 35).
 ///
 /// Format 1 is one line: `keelson-mirror 1 POSITION PREVIOUS current|behind PERIOD SOURCE`.
 package struct MirrorState: Hashable, Sendable {

@@ -14,10 +14,9 @@ extension ArchiveJob {
     let status = status
     if let backup = status.backups.last(where: { $0.origin == task.origin }) {
       // The restore must read no changes: later ones and merged ones have the new format.
-      // The earlier release runs it, so the flags have its spelling.
       let flags =
         "--timeline \(backup.timeline) --backup \(backup.id) "
-        + "--to-revision \(backup.position.revision)"
+        + "--revision \(backup.position.revision)"
       return UpgradeBackup(.complete, flags)
     }
     switch status.outcomes.last(where: { $0.task == task })?.result {

@@ -47,15 +47,6 @@ public struct AdmissionSettings: Hashable, Sendable {
   package var callsWebhooksForReviews = false
   /// The release whose feature gates apply.
   public var release = KubernetesRelease.newest
-  /// Whether `release` is an earlier one only because an upgrade is not finalized.
-  package private(set) var awaitsUpgrade = false
-
-  /// Leaves out the kinds and fields that a member at this feature level could not update.
-  package mutating func restrict(to level: FeatureLevel) {
-    guard level < .kubernetes1dot37 else { return }
-    release = .v1dot36
-    awaitsUpgrade = true
-  }
   /// Whether a controller creates the `default` ServiceAccount of each namespace, so that pods need not wait for it.
   public var assumesDefaultAccount = false
 

@@ -45,7 +45,6 @@ enum Method {
   static let replicate = "/keelson.v1.Mirror/Replicate"
   static let timeline = "/keelson.v1.History/Timeline"
   static let revisionAt = "/keelson.v1.History/RevisionAt"
-  static let featureLevel = "/keelson.v1.Upgrade/Level"
   static let upgradeStatus = "/keelson.v1.Upgrade/Status"
   static let finalizeUpgrade = "/keelson.v1.Upgrade/Finalize"
   static let clusterReport = "/keelson.v1.Status/Report"

@@ -41,12 +41,6 @@ extension SimulatedCluster {
   func take(_ call: ForwardedCalls.Call) {
     let leader = member(call.to)
     guard leader.isUp else { return mark(.lostForward) }
-    // The leader of every fifth term acts like a release that cannot bind proposals to a term.
-    if let term = call.proposals[0].term, term.rawValue.isMultiple(of: 5) {
-      mark(.earlierRelease)
-      respond(to: call, .leaderIgnoresTerms(term))
-      return respond(to: call, .forwardRefused(call.proposals.map { ($0.number, .noLeader) }))
-    }
     mark(.forwardedWrite)
     var requests: [ReplicaRequest] = []
     for proposal in call.proposals {

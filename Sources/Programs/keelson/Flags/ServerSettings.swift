@@ -161,6 +161,10 @@ struct ServerSettings: Sendable {
       if let bytes = Subprocess.environment["TEST_RETAINED_LOG_BYTES"].flatMap({ Int($0) }) {
         (member.catchUpBytes, member.logSegmentBytes) = (bytes, bytes)
       }
+      // Lets a test upgrade to a feature level that no release has yet.
+      if let level = Subprocess.environment["TEST_NEWEST_LEVEL"].flatMap({ UInt64($0) }) {
+        member.newestLevel = FeatureLevel(rawValue: level)
+      }
     #endif
     member.historyCheckSeconds = values.nanoseconds("compact-hash-check-time") / 1_000_000_000
     // Round up, because 0 disables the check.

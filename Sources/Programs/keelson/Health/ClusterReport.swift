@@ -29,11 +29,8 @@ struct ClusterReport: Sendable {
       "id": .string("\(other.id)"), "learner": .bool(other.isLearner),
       "name": .string(ByteString(other.name)),
     ])
-    switch await member.report(of: other.id) {
-    case .report(let json): return entry.with("report", try? Value(json: json))
-    case .earlierRelease: return entry.with("earlierRelease", true)
-    case .noResponse: return entry
-    }
+    let json = await member.report(of: other.id)
+    return entry.with("report", json.flatMap { try? Value(json: $0) })
   }
 
   private func upgrade() async -> Value? {

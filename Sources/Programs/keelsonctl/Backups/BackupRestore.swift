@@ -97,7 +97,6 @@ struct BackupRestore: AsyncParsableCommand {
       try TerminationSignals.check()
       meter.show($0, of: plan.storedBytes)
     }
-    var level: FeatureLevel?
     let result: RestoreResult
     let keys = try member.keys()
     var later: LaterRevocations?
@@ -110,12 +109,7 @@ struct BackupRestore: AsyncParsableCommand {
       }
       result = try member.create(options, keys: keys) { check in
         try reader.restore(to: member.directory, options: options) { source in
-          var source = check.inspecting(later?.keeping(in: source, of: reader) ?? source)
-          source.level = {
-            level = try archive.level(at: reader.revision, of: plan)
-            return level
-          }
-          return source
+          check.inspecting(later?.keeping(in: source, of: reader) ?? source)
         }
       }
     } catch  where TerminationSignals.hasArrived {
@@ -142,7 +136,7 @@ struct BackupRestore: AsyncParsableCommand {
         "warning: this machine's clock is behind the backup; correct it before the member starts\n")
     }
     member.printAdvice(
-      options, saved, level: level, access: later.map { .checked($0) } ?? .unchecked)
+      options, saved, access: later.map { .checked($0) } ?? .unchecked)
     if all == nil, later != nil {
       Output.writeError("warning: other timelines cannot be read, so their revocations are lost\n")
     }

@@ -13,8 +13,7 @@ struct RestoreAdvice {
     """
 
   static let help = """
-    The store keeps its feature level. If the source records none, it gets the newest: to run an \
-    earlier release on it, restore with that release.
+    The store gets feature level 5. To run a release before 0.2.0 on it, restore with that release.
     """
 
   /// How the member of the restored directory is started.
@@ -43,7 +42,6 @@ struct RestoreAdvice {
   var membership: RestoredMembership?
   var hasInitialCluster = false
   var launcher = Launcher.flags
-  var level: FeatureLevel?
   var access = Access.unchecked
 
   var text: String { (summary + warnings + accessLines + nextStep).map { $0 + "\n" }.joined() }
@@ -61,9 +59,6 @@ struct RestoreAdvice {
       lines.append("the new cluster has \(counted(voters.members.count, "voter")): \(voters)")
     } else if let former = saved.voters, former.members.count > 1 {
       lines.append("the first start takes the voters from --initial-cluster; they were \(former)")
-    }
-    if let level, level < .newest {
-      lines.append("the store stays at feature level \(level); see 'keelsonctl upgrade status'")
     }
     return lines
   }

@@ -162,13 +162,13 @@ struct RestoredMemberOptions: ParsableArguments {
   }
 
   func printAdvice(
-    _ options: RestoreOptions, _ saved: RestoredMembership.Saved, level: FeatureLevel?,
+    _ options: RestoreOptions, _ saved: RestoredMembership.Saved,
     access: RestoreAdvice.Access = .unchecked
   ) {
     let advice = RestoreAdvice(
       directory: directory, options: options, saved: saved, membership: membership,
       hasInitialCluster: initialCluster != nil,
-      launcher: MemberEnvironment(of: directory)?.launcher ?? .flags, level: level, access: access)
+      launcher: MemberEnvironment(of: directory)?.launcher ?? .flags, access: access)
     Output.writeError(advice.text)
 
     // The command has taken the target from the member's settings, so its user may expect their directory too.

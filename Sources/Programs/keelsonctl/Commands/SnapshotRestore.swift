@@ -62,11 +62,9 @@ struct SnapshotRestore: AsyncParsableCommand {
     let directory = member.directory
     let result: RestoreResult
     let saved: RestoredMembership.Saved
-    let level: FeatureLevel?
     do {
       let meter = ProgressMeter()
       let source = Self.showingProgress(of: try source(), on: meter)
-      level = try source.level()
       let voters = SavedVoters(ofSnapshot: source.members)
       saved = .init(
         voters: voters?.list, ids: Set(source.members.map(\.id)), voterIDs: voters?.idsByURLs ?? [:]
@@ -86,7 +84,7 @@ struct SnapshotRestore: AsyncParsableCommand {
       "restored \(result.records) records\(replayed) at revision \(result.revision) to"
         + " \(directory), "
         + "member \(result.member) of cluster \(result.cluster)\n")
-    member.printAdvice(options, saved, level: level)
+    member.printAdvice(options, saved)
   }
 
   private static func showingProgress(of source: RestoreSource, on meter: ProgressMeter)

@@ -11,11 +11,10 @@ struct ClusterStatus {
     let name: ByteString
     let role: ByteString
     let release: ByteString?
-    let isEarlierRelease: Bool
     /// Nil if the member has sent none.
     let report: Value?
 
-    var responds: Bool { report != nil || isEarlierRelease }
+    var responds: Bool { report != nil }
   }
 
   /// A problem, with all members that report it in the same words.
@@ -42,7 +41,7 @@ struct ClusterStatus {
         id: id, name: entry.string("name").isEmpty ? id : entry.string("name"),
         role: entry["learner"] == true ? "learner" : role,
         release: releases.first { $0.string("id") == id }?["release"]?.string,
-        isEarlierRelease: entry["earlierRelease"] == true, report: entry["report"])
+        report: entry["report"])
     }
     members = all.sorted { $0.name < $1.name }
   }
@@ -78,8 +77,7 @@ struct ClusterStatus {
   /// What the command could not find out, and why.
   var unchecked: [ByteString] {
     var found: [ByteString] = members.filter { $0.report == nil }.map { member in
-      let reason = member.isEarlierRelease ? "runs an earlier release" : "does not respond"
-      return "the problems of \(member.name), because it \(reason)"
+      "the problems of \(member.name), because it does not respond"
     }
     if let failure { return found + ["everything else, because \(failure)"] }
 

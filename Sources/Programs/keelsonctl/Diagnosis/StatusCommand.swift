@@ -130,7 +130,7 @@ struct StatusCommand: AsyncParsableCommand {
 
     let problems = page.flatMap { (try? Value(json: $0))?["problems"] }
     return ClusterStatus.Member(
-      id: nil, name: ByteString(endpoint), role: "unknown", release: nil, isEarlierRelease: false,
+      id: nil, name: ByteString(endpoint), role: "unknown", release: nil,
       report: problems.map { .object(["problems": $0]) })
   }
 }

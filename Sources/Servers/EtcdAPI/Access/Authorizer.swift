@@ -219,9 +219,7 @@ final class Authorizer: Sendable {
     let subject = try subject(of: call)
     try subject.allow { (subject) throws(AccessError) in try subject.check(command, in: store) }
     guard isEnabled, var caller = subject.caller else { return .unknown }
-    // Earlier releases do not know `preauthorizedKeys`. Until all members are upgraded, etcd's permissions must also allow
-    // the command.
-    if let rules, member.level >= .instances { caller.preauthorizedKeys = rules.keys }
+    if let rules { caller.preauthorizedKeys = rules.keys }
     return .user(caller)
   }
 

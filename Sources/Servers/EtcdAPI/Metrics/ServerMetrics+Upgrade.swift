@@ -11,7 +11,7 @@ extension ServerMetrics {
     registry.computed(
       "keelson_feature_level_newest", help: "The newest feature level of this member's release.",
       labels: [("release", ByteString(member.configuration.release))]
-    ) { Double(FeatureLevel.newest.rawValue) }
+    ) { Double(member.configuration.newestLevel.rawValue) }
     registry.computed(
       "keelson_feature_level_wait_seconds",
       help:

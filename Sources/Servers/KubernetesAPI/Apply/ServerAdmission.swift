@@ -46,7 +46,7 @@ struct ServerAdmission: WriteAdmission {
     _ request: inout WriteRequest, _ records: inout WriteMachine.Records
   ) async throws(APIError) {
     try apply.store.checkIsRunning()
-    request.settings = context.writes.admissionSettings
+    request.settings = context.writes.admission
     request.readDefaults = context.writes.readDefaults
     request.policyAuthorizer = context.access.policyAuthorizer
     request.lookUp = { [store = context.store] key, limit throws(APIError) in

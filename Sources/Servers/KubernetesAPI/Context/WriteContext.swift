@@ -34,7 +34,7 @@ final class WriteContext: Sendable {
   let serviceLock = KeyedMutex(waitingMax: KubernetesLimits.waitingServiceChanges)
   /// Serializes the retries of writes that conflict on an object.
   let objectLocks = KeyedMutex(waitingMax: KubernetesLimits.waitingObjectChanges)
-  private let admission: AdmissionSettings
+  let admission: AdmissionSettings
 
   init(
     _ member: Member, _ store: DecryptingStore, _ kinds: ResourceTableCache,
@@ -56,14 +56,6 @@ final class WriteContext: Sendable {
     webhooks = WebhookClient(
       store, metrics.webhooks, readers, credentials: options.webhookCredentials)
     podSecurityMetrics = metrics.podSecurity
-  }
-
-  /// The settings for a write. Any member must be able to update what another has stored, so
-  /// the newest kinds and fields wait until an upgrade is final.
-  var admissionSettings: AdmissionSettings {
-    var settings = admission
-    settings.restrict(to: member.level)
-    return settings
   }
 
   /// Returns a view of the store with the current resource table. May block on disk I/O.

@@ -101,8 +101,7 @@ extension Inspection {
 
   /// Skips revisions that the timeline does not show. The authors are its index, so it reads no record.
   private func newestCandidate(through last: Revision) throws(APIError) -> Revision {
-    let hasIndex = !showsRoutine && context.member.level >= .authors
-    guard hasIndex || wantedUser != nil else { return last }
+    guard !showsRoutine || wantedUser != nil else { return last }
     let newest: AuthoredRevision?
     do throws(StoreError) {
       newest = try context.member.store.authors(in: Revision(1)...last, limit: 1).first
@@ -134,7 +133,6 @@ extension Inspection {
     throws(APIError) -> TimelineEntry?
   {
     let showsAll = query.flag("all") == true
-    let hidesBookkeeping = query.flag("bookkeeping") == false
     let classifies = controllerWork != nil
     let author = ChangeAuthor(stamp["author"])
     var changes: [TimelineEntry.Change] = []
@@ -148,8 +146,6 @@ extension Inspection {
         try mayRead(type, in: identity.namespace),
         firstRevision(above: event.revision.main, of: type, in: identity.namespace) == nil
       else { continue }
-
-      if hidesBookkeeping, Self.isBookkeeping(event, type, stamp) { continue }
 
       // A change of status with an author is no routine one: it can be the approval of a
       // certificate.
@@ -176,18 +172,6 @@ extension Inspection {
       change.type, change.identity, version: record.isTombstone ? 0 : record.version,
       from: event.previous.flatMap(object), to: object(record), by: author)
     change.classify(as: write)
-  }
-
-  /// Whether the server has made a change for its own purposes. What its controllers delete is
-  /// the users' data, and so is what it applies from a folder. The console of 0.3 asks for this.
-  private static func isBookkeeping(_ event: WatchEvent, _ type: ResourceType, _ stamp: Value)
-    -> Bool
-  {
-    if type.qualifiedName == "ipaddresses.networking.k8s.io" { return true }
-    let isBuiltIn =
-      stamp.string("author", "user").hasPrefix(ChangeAuthor(builtIn: "").user)
-      && stamp.string("author", "manager").isEmpty && stamp.string("author", "impersonator").isEmpty
-    return isBuiltIn && !event.record.isTombstone
   }
 
   private func action(_ event: WatchEvent, _ type: ResourceType) -> Value {

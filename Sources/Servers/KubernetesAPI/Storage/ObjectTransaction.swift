@@ -77,7 +77,7 @@ final class ObjectTransaction: @unchecked Sendable {
     in context: WriteContext, on threads: Threads, noting times: RequestTimes? = nil
   ) {
     machine = WriteMachine(write, transactionBytes: context.member.configuration.commandBytes)
-    machine.request.settings = context.admissionSettings
+    machine.request.settings = context.admission
     machine.request.podSecurityTally = PodSecurityTally(for: type)
     machine.request.readDefaults = context.readDefaults
     machine.request.read = { [objects = context.objects] in objects.object(of: $0) }

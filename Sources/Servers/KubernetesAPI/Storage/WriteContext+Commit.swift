@@ -31,7 +31,7 @@ extension WriteContext {
     do throws(APIError) { transaction = try TransactionOperation(changes, in: store) } catch {
       return completion(.failed(error), nil)
     }
-    transaction.isBatch = changes.isBatch || changes.writesSiblings && member.level >= .batches
+    transaction.isBatch = changes.isBatch || changes.writesSiblings
     if let first = changes.conditions.first {
       transaction.failure = [.range(RangeOperation(KeyRange(first.key)))]
     }

@@ -20,8 +20,7 @@ extension Member {
       propose(command, by: author) { result, _ in completion(result) }
     }
 
-    // Members of a lower feature level have no command for an exempt write.
-    guard refusal.isLackOfSpace, level >= .timelines else { return finish(with: nil) }
+    guard refusal.isLackOfSpace else { return finish(with: nil) }
     if case .declared(let purpose) = origin {
       return finish(with: purpose.overrides(refusal) ? .cleanup(transaction) : nil)
     }

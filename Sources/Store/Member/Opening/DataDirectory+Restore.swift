@@ -56,8 +56,6 @@ public struct RestoreSource {
   public var alarms: [SnapshotAlarm] = []
   /// The members that the store had. They are not restored.
   package var members: [SnapshotMember] = []
-  /// Returns the store's feature level, after its records have been read. Nil if it is not known.
-  package var level: () throws -> FeatureLevel? = { nil }
   /// Passes the commands acknowledged after the records to `body`, in order and with their authors. Nil if there are
   /// none.
   public var replay: ((_ body: (Command, CommandAuthor) throws -> Void) throws -> Void)?
@@ -90,9 +88,6 @@ public struct RestoreSource {
       forEachRecord: forEachRecord)
     alarms = state.alarms
     members = state.members
-    // The records of a later release's snapshot have etcd's format too.
-    let saved = members.compactMap(\.featureLevel).max()
-    level = { saved.map { min($0, .newest) } }
   }
 
   /// Throws if a restore would refuse one of the records.
@@ -158,10 +153,10 @@ extension DataDirectory {
         var batch = EngineBatch()
         if options.jumpsAtStart { ClusterTable.forkTimeline(into: &batch) }
         try directory.recordVoters(of: options, in: identity.cluster)
-        // The new history needs a timeline. Beyond that, an upgrade must stay reversible.
-        let level = max(try source.level() ?? .newest, .timelines)
+        // A restored store has no old log to replay, so it needs no migration.
         let begin = put(
-          beginning: initial.state(identity.cluster, at: level), at: result.revision, into: &batch)
+          beginning: initial.state(identity.cluster, at: .oldestServed), at: result.revision,
+          into: &batch)
         try engine.apply(batch)
         return begin
       }

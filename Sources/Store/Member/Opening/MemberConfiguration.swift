@@ -64,6 +64,8 @@ public struct MemberConfiguration: Sendable {
   public var clusterToken = "etcd-cluster"
   /// How long the member runs before it agrees to a newer feature level (`--upgrade-finalize-after`).
   package var finalizeAfterSeconds: Int64 = 0
+  /// The newest feature level that the member supports. Tests raise it to rehearse the next upgrade.
+  package var newestLevel = FeatureLevel.newest
   /// The program's version and commit, for `keelsonctl upgrade status`.
   package var release = Version.keelson
   /// The maximum total size of keys and values (`--quota-backend-bytes`).

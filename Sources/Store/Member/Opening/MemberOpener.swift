@@ -79,6 +79,7 @@ struct MemberOpener {
       raft: configuration.raftSettings, seed: LinuxEntropy().next())
     settings.forwardTimeout = configuration.requestTimeout
     settings.instance = stored.instance
+    settings.level = configuration.newestLevel
     settings.keepsJournal = configuration.keepsJournal
     settings.learnersMax = configuration.maxLearners
     settings.quotaCountsHistory = configuration.autoCompaction.quotaCountsHistory

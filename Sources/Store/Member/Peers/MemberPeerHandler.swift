@@ -165,9 +165,7 @@ final class MemberPeerHandler: PeerHandler {
     guard shared.isLeading else {
       return reply(.failure(PeerRefusal(.notLeader, "member \(shared.id) does not lead")))
     }
-    if method == .propose || method == .proposeInTerm {
-      return propose(payload, hasTerm: method == .proposeInTerm, from: member, reply)
-    }
+    if method == .proposeInTerm { return propose(payload, from: member, reply) }
     guard let numbers = try? PeerCallCodec.decodeNumbers(payload) else {
       return reply(.failure(Self.malformed))
     }
@@ -204,10 +202,10 @@ final class MemberPeerHandler: PeerHandler {
   /// Proposes the writes that a follower has forwarded. The follower learns each result by applying the entry, so the
   /// response lists only the proposals that were rejected before they entered the log.
   private func propose(
-    _ payload: Bytes, hasTerm: Bool, from member: MemberID,
+    _ payload: Bytes, from member: MemberID,
     _ reply: @escaping @Sendable (Result<Bytes, PeerRefusal>) -> Void
   ) {
-    guard let (payloads, term) = try? PeerCallCodec.decodePayloads(payload, hasTerm: hasTerm) else {
+    guard let (term, payloads) = try? PeerCallCodec.decodeProposals(payload) else {
       return reply(.failure(Self.malformed))
     }
     let outcome = ForwardOutcome(count: payloads.count) {

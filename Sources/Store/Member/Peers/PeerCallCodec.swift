@@ -20,11 +20,21 @@ enum PeerCallCodec {
     return writer.bytes
   }
 
-  static func decodePayloads(_ bytes: Bytes, hasTerm: Bool) throws(DecodingError) -> (
-    payloads: [Bytes], term: Term?
-  ) {
+  /// Decodes a call of `proposeInTerm`.
+  static func decodeProposals(
+    _ bytes: Bytes
+  ) throws(DecodingError) -> (term: Term, payloads: [Bytes]) {
     var reader = ByteReader(bytes)
-    let term = hasTerm ? Term(try reader.readVarint()) : nil
+    let term = Term(try reader.readVarint())
+    return (term, try payloads(&reader))
+  }
+
+  static func decodePayloads(_ bytes: Bytes) throws(DecodingError) -> [Bytes] {
+    var reader = ByteReader(bytes)
+    return try payloads(&reader)
+  }
+
+  private static func payloads(_ reader: inout ByteReader) throws(DecodingError) -> [Bytes] {
     let count = Int(clamping: try reader.readVarint())
     guard count <= reader.remaining else { throw .truncated }
     var payloads: [Bytes] = []
@@ -33,7 +43,7 @@ enum PeerCallCodec {
       payloads.append(try reader.readBytes(Int(clamping: try reader.readVarint())))
     }
     guard reader.isAtEnd else { throw .malformed }
-    return (payloads, term)
+    return payloads
   }
 
   /// Encodes the index and the error of each rejected proposal of a call.
@@ -44,7 +54,7 @@ enum PeerCallCodec {
       writer.appendVarint(UInt64(index))
       writer.append(code(error))
     }
-    // The causes of `noSpace` follow the list, where earlier releases ignore them.
+    // The causes of `noSpace` follow the list.
     for (position, refusal) in refusals.enumerated() {
       guard let (kind, text) = cause(of: refusal.error) else { continue }
       writer.appendVarint(UInt64(position))

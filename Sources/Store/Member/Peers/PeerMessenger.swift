@@ -94,14 +94,13 @@ public protocol RaftSnapshotSink: AnyObject, Sendable {
   func abandon()
 }
 
-/// The method of a call between members. The raw value is the wire code. A member rejects unknown methods.
+/// The method of a call between members. The raw value is the wire code. A member rejects unknown methods,
+/// such as the retired code 1.
 public struct PeerMethod: RawRepresentable, Hashable, Sendable {
   public var rawValue: UInt8
 
   public init(rawValue: UInt8) { self.rawValue = rawValue }
 
-  /// Forwards proposals to a leader that does not know `proposeInTerm`.
-  public static let propose = PeerMethod(rawValue: 1)
   /// Renews a lease on the leader.
   public static let renewLease = PeerMethod(rawValue: 2)
   /// Gets a lease's remaining TTL from the leader.
@@ -132,7 +131,7 @@ public struct PeerRefusal: Error, Hashable, Sendable, CustomStringConvertible {
     case memberMismatch = 2
     /// The calling member was removed from the cluster.
     case removed = 3
-    /// The two members have no protocol version in common.
+    /// The two members have no protocol version in common, or one runs a release that is too old.
     case incompatible = 4
     /// The certificate does not belong to a member of this cluster.
     case forbidden = 5

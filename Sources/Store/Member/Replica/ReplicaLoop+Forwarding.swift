@@ -30,10 +30,8 @@ extension ReplicaLoop {
     let numbers = proposals.map(\.number)
     let queue = shared.queue
     guard let messenger = shared.peers else { return }
-    let term = proposals[0].term
-    let method: PeerMethod = term == nil ? .propose : .proposeInTerm
-    let payload = PeerCallCodec.encode(proposals.lazy.map(\.payload), term: term)
-    messenger.call(leader, method, payload, timeout: shared.configuration.requestTimeout) {
+    let payload = PeerCallCodec.encode(proposals.lazy.map(\.payload), term: proposals[0].term)
+    messenger.call(leader, .proposeInTerm, payload, timeout: shared.configuration.requestTimeout) {
       result in
       switch result {
       case .success(let bytes):
@@ -46,7 +44,6 @@ extension ReplicaLoop {
       case .failure(let error):
         // If the call may have arrived, the log will show its outcome.
         guard ProposalError(error) == .noLeader else { return }
-        if let term, error.isUnknownMethod { queue.add(.leaderIgnoresTerms(term)) }
         queue.add(.forwardRefused(numbers.map { ($0, .noLeader) }))
       }
     }
@@ -85,14 +82,6 @@ extension ReplicaLoop {
       default: submission.complete(numbers: numbers)
       }
     }
-  }
-}
-
-extension PeerCallError {
-  /// Whether the peer does not know the method. It may have tried to decode the request first.
-  fileprivate var isUnknownMethod: Bool {
-    guard case .refused(let refusal) = self else { return false }
-    return refusal.code == .unknownMethod || refusal.code == .malformed
   }
 }
 

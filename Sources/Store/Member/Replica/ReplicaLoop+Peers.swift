@@ -101,7 +101,6 @@ extension ReplicaLoop {
       case .again(let submission): park(submission)
       case .forwardRefused(let refusals):
         replica.step(.forwardRefused(refusals), into: &effects)
-      case .leaderIgnoresTerms(let term): replica.step(.leaderIgnoresTerms(term), into: &effects)
       case .snapshotSent(let member, let last):
         replica.step(.snapshotSent(to: member, last: last), into: &effects)
       case .snapshotArrived(let incomingSnapshot): snapshotArrived(incomingSnapshot, now)

@@ -10,7 +10,6 @@ enum PeerEvent: Sendable {
   /// A forwarded request had no effect, and must be retried.
   case again(Submission)
   case forwardRefused([(number: UInt64, error: ProposalError)])
-  case leaderIgnoresTerms(Term)
   case snapshotSent(to: MemberID, last: LogIndex?)
   /// A snapshot has been received completely.
   case snapshotArrived(IncomingRaftSnapshot)

@@ -36,7 +36,7 @@ extension ReleaseReport {
 
   /// Ignores further fields, which a later release may add.
   init?(encoded: Bytes) {
-    let payloads = try? PeerCallCodec.decodePayloads(encoded, hasTerm: false).payloads
+    let payloads = try? PeerCallCodec.decodePayloads(encoded)
     guard let fields = payloads?.map({ String(decoding: $0, as: UTF8.self) }), fields.count >= 5,
       let level = UInt64(fields[1]), let seconds = Int64(fields[2])
     else { return nil }

@@ -11,18 +11,19 @@ struct UpgradeClock {
   private struct SaveFailure: Error {}
 
   private static let fileName = "upgrade-clock"
-  private static let header = "1 \(FeatureLevel.newest) "
   private static let saveInterval = Duration.seconds(60)
 
   private let path: String
+  private let header: String
   private(set) var elapsed: Duration
   private var saved: Duration
   private var lastTick: MonotonicTime?
 
-  init(in directory: String) {
+  init(in directory: String, towards level: FeatureLevel) {
+    header = "1 \(level) "
     path = directory + "/" + Self.fileName
     let line = Descriptor.text(of: path)?.split(separator: "\n").first ?? ""
-    let seconds = line.hasPrefix(Self.header) ? UInt32(line.dropFirst(Self.header.count)) : nil
+    let seconds = line.hasPrefix(header) ? UInt32(line.dropFirst(header.count)) : nil
     saved = .seconds(seconds ?? 0)
     elapsed = saved
   }
@@ -46,7 +47,7 @@ struct UpgradeClock {
 
   private func save() throws(SaveFailure) {
     let file = try PartialFile(stem: path) { _, _ in SaveFailure() }
-    try file.write(Bytes("\(Self.header)\(elapsed.components.seconds)\n".utf8))
+    try file.write(Bytes("\(header)\(elapsed.components.seconds)\n".utf8))
     try file.finish()
     try file.publish(as: Self.fileName)
   }

@@ -3,7 +3,7 @@ internal import KeelsonReplicaCore
 internal import Synchronization
 
 extension UpgradeCoordinator {
-  private static let surveyTimeout = Duration.seconds(3)
+  static let surveyTimeout = Duration.seconds(3)
 
   /// Asks every member for its release. `completion` is called on any thread, and must not block.
   /// - Parameter finalizes: whether to ask the leader for a step of the finalization.
@@ -35,21 +35,15 @@ extension UpgradeCoordinator {
   ) {
     if member.id == shared.id {
       return completion(
-        .init(member: member, report: report(finalizes: finalizes), isReachable: true))
+        .init(member: member, report: report(finalizes: finalizes)))
     }
     guard let messenger = shared.peers else { return completion(.init(member: member)) }
 
     let version = messenger.peers.first { $0.member == member.id }?.version
     messenger.call(member.id, .release, [finalizes ? 1 : 0], timeout: Self.surveyTimeout) {
       result in
-      var row = UpgradeStatus.Row(member: member, version: version)
-      switch result {
-      case .success(let bytes):
-        row.report = ReleaseReport(encoded: bytes)
-        row.isReachable = true
-      case .failure(let error): row.isReachable = error.isFromEarlierRelease
-      }
-      completion(row)
+      let report = (try? result.get()).flatMap { ReleaseReport(encoded: $0) }
+      completion(.init(member: member, report: report, version: version))
     }
   }
 }

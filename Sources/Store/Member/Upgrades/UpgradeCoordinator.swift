@@ -28,6 +28,7 @@ package final class UpgradeCoordinator: Sendable {
     var isRequested = false
     var isFinalizing = false
     var hasLogged = false
+    var hasLoggedMigration = false
     var attempt: Attempt?
     var backupStep: BackupStep?
   }
@@ -45,7 +46,9 @@ package final class UpgradeCoordinator: Sendable {
     self.shared = shared
     self.clock = clock
     state = Mutex(State(secondsLeft: shared.configuration.finalizeAfterSeconds))
-    runningTime = Mutex(UpgradeClock(in: shared.configuration.dataDirectory))
+    runningTime = Mutex(
+      UpgradeClock(
+        in: shared.configuration.dataDirectory, towards: shared.configuration.newestLevel))
     shared.upgrades.withLock { $0.coordinator = self }
   }
 
@@ -53,11 +56,13 @@ package final class UpgradeCoordinator: Sendable {
     state.withLock { $0.backupStep = step }
   }
 
+  private var newestLevel: FeatureLevel { shared.configuration.newestLevel }
+
   var isHeld: Bool { shared.store.residentRecord(UpgradeStatus.holdKey) != nil }
 
   /// How much longer this member must run before the level rises by itself; nil if it will not.
   package var secondsLeft: Int64? {
-    let isPending = shared.cluster.withLock { $0.level < .newest }
+    let isPending = shared.cluster.withLock { $0.level < newestLevel }
     return isPending && !isHeld ? state.withLock { $0.secondsLeft } : nil
   }
 
@@ -68,16 +73,18 @@ package final class UpgradeCoordinator: Sendable {
     return state.withLock { state in
       if finalizes, isLeading { state.isRequested = true }
       return ReleaseReport(
-        release: shared.configuration.release, newestLevel: .newest, secondsLeft: state.secondsLeft,
+        release: shared.configuration.release, newestLevel: newestLevel,
+        secondsLeft: state.secondsLeft,
         backup: isLeading ? state.attempt?.backup : nil)
     }
   }
 
   /// Advances the clock and, on the leader, a finalization that is due. It may block.
   func tick(_ now: MonotonicTime) {
-    guard shared.hasData.load(ordering: .acquiring) else { return }
     let cluster = shared.cluster.withLock { $0 }
-    guard cluster.level < .newest else { return runningTime.withLock { $0.reset() } }
+    if cluster.level < .oldestServed { return requestMigration(of: cluster) }
+    guard shared.hasData.load(ordering: .acquiring) else { return }
+    guard cluster.level < newestLevel else { return runningTime.withLock { $0.reset() } }
     logOnce(cluster.level)
     advanceClock(to: now, published: cluster.member(shared.id)?.level ?? .unknown)
 
@@ -101,11 +108,30 @@ package final class UpgradeCoordinator: Sendable {
 
   private enum Trigger { case request, clock }
 
+  /// Asks the leader to finalize its upgrade, because this member cannot serve at the present level.
+  /// Only a leader of 0.4.0 needs that: a later one migrates the store by itself.
+  private func requestMigration(of cluster: ClusterState) {
+    let leader = MemberID(shared.leader.load(ordering: .relaxed))
+    guard leader != shared.id, cluster.member(leader) != nil else { return }
+    shared.peers?.call(leader, .release, [1], timeout: Self.surveyTimeout) { _ in }
+
+    if state.withLock({ exchange(&$0.hasLoggedMigration, with: true) }) { return }
+    shared.configuration.log(
+      MemberNotice(
+        .warning,
+        "this member serves once the leader has raised the feature level. If that takes long, run "
+          + "`keelsonctl upgrade finalize` at another member, which says what it waits for",
+        [
+          .init("feature-level", "\(cluster.level)"),
+          .init("needed", "\(FeatureLevel.oldestServed)"),
+        ]))
+  }
+
   private func advanceClock(to now: MonotonicTime, published: FeatureLevel) {
     let isHeld = isHeld
     let elapsed = runningTime.withLock { time in
       // Only an earlier release publishes an earlier level, so the member has just been upgraded.
-      if published != .unknown, published < .newest { time.reset() }
+      if published != .unknown, published < newestLevel { time.reset() }
       time.advance(to: now, isStopped: isHeld)
       return time.elapsed.components.seconds
     }
@@ -119,11 +145,11 @@ package final class UpgradeCoordinator: Sendable {
         .information,
         "the store stays at its feature level until the upgrade is finalized; "
           + "see `keelsonctl upgrade status`",
-        [.init("feature-level", "\(level)"), .init("newest", "\(FeatureLevel.newest)")]))
+        [.init("feature-level", "\(level)"), .init("newest", "\(newestLevel)")]))
   }
 
   private func finalize(_ status: UpgradeStatus) {
-    guard let level = status.nextLevel, isBackedUp(at: status.level) else { return }
+    guard let level = status.nextLevel, isBackedUp() else { return }
     // If only some of these are committed, their members withdraw them again.
     for member in status.rows.map(\.member) {
       let command = Command.memberAttributes(
@@ -136,9 +162,8 @@ package final class UpgradeCoordinator: Sendable {
   }
 
   /// Returns whether the target, if there is one, has a fresh backup in the old level's format.
-  private func isBackedUp(at level: FeatureLevel) -> Bool {
-    // Continuous backups need timelines, and the releases without those cannot read a target.
-    guard shared.configuration.backsUpBeforeUpgrade, level >= .timelines else { return true }
+  private func isBackedUp() -> Bool {
+    guard shared.configuration.backsUpBeforeUpgrade else { return true }
     let now = clock.now()
     var attempt = state.withLock { $0.attempt } ?? Attempt(usedAt: now)
     if attempt.backup.phase == .waiting, let step = state.withLock({ $0.backupStep }) {

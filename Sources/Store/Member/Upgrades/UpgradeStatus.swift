@@ -5,13 +5,12 @@ internal import KeelsonReplicaCore
 package struct UpgradeStatus: Sendable {
   struct Row: Sendable {
     let member: ClusterMember
-    /// Nil if the member has not responded, or its release has no such report.
+    /// Nil if the member has not responded.
     var report: ReleaseReport?
-    var isReachable = false
     /// The version in the member's last handshake.
     var version: String?
 
-    /// A release without reports publishes its newest level at once.
+    var isReachable: Bool { report != nil }
     var newestLevel: FeatureLevel { report?.newestLevel ?? member.level }
   }
 

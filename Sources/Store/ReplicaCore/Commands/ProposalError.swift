@@ -11,8 +11,6 @@ public enum ProposalError: Error, Hashable, Sendable {
   case tooManyRequests
   /// The encoded command exceeds the request size limit; nothing was done.
   case requestTooLarge
-  /// The cluster has not reached feature level `batches`; nothing was done.
-  case batchesUnsupported
   /// The quota is exhausted, or the NOSPACE alarm is active; nothing was done.
   case noSpace
   /// The write would exceed the budget of the group that the text describes; nothing was done.

@@ -141,8 +141,7 @@ package struct JoinStateMachine: Hashable, Sendable {
       // Only a member without data may take the identity that the caller expects.
       guard isMisaddressed, content == .nothing, !has(.ignoredClusterID) else { return [] }
       remember(peer.peerURLs)
-      // Release 0.1.0 does not say whether it has data.
-      return (peer.hasHistory || peer.recordedInstances == nil ? withdraw() : []) + fetch()
+      return (peer.hasHistory ? withdraw() : []) + fetch()
 
     case (.proposing(let others), .refused(let peer, .otherCluster)) where others.contains(peer):
       offers[peer] = nil

@@ -110,8 +110,8 @@ public struct PeerDirectory: Hashable, Sendable {
     return trusts(peer, hasLeader: hasLeader) ? Self.merge(known, peer.peerURLs) : known
   }
 
-  /// Whether the member has recorded neither a timeline ID nor data directory IDs yet. Clusters below feature level
-  /// `instances` never record them, so their members do not count as new.
+  /// Whether the member has recorded neither a timeline ID nor data directory IDs yet. Stores below feature level
+  /// `instances` have recorded none, so their members do not count as new.
   private var isNew: Bool {
     !introduction.hasHistory && (cluster.members.isEmpty || cluster.level >= .instances)
   }
@@ -131,7 +131,7 @@ public struct PeerDirectory: Hashable, Sendable {
   private func provesMembership(_ peer: PeerIntroduction) -> Bool {
     if sharesInstance(with: peer) || isVouchedFor(peer) { return true }
     // Just after a bootstrap, a member may have recorded the timeline ID but no data directory IDs yet.
-    return !sharesCAWithClients && introduction.recordedInstances == [] && peer.timeline != nil
+    return !sharesCAWithClients && introduction.recordedInstances.isEmpty && peer.timeline != nil
       && peer.timeline == introduction.timeline
   }
 
@@ -141,7 +141,7 @@ public struct PeerDirectory: Hashable, Sendable {
     peer.hasHistory && peer.instance != .unknown
       && introduced.contains {
         $0.member != peer.member && isListed($0.member) && sharesHistory(with: $0)
-          && $0.recordedInstances?.contains(peer.instance) == true
+          && $0.recordedInstances.contains(peer.instance)
       }
   }
 
@@ -149,9 +149,7 @@ public struct PeerDirectory: Hashable, Sendable {
   private func sharesHistory(with peer: PeerIntroduction) -> Bool {
     if let timeline = introduction.timeline, let other = peer.timeline { return timeline == other }
     if sharesInstance(with: peer) { return true }
-    if !introduction.hasHistory { return !predatesRestore(peer) }
-    // During a rolling upgrade, accept a peer of an earlier release, whose handshake has no IDs to compare.
-    return peer.recordedInstances == nil && introduction.timeline == nil
+    return !introduction.hasHistory && !predatesRestore(peer)
   }
 
   /// Returns whether the peer's history is the one that this member's restored data is to replace.
@@ -170,9 +168,9 @@ public struct PeerDirectory: Hashable, Sendable {
     func isKnown(_ instance: MemberInstance) -> Bool {
       instance != .unknown
         && (instance == introduction.instance
-          || introduction.recordedInstances?.contains(instance) == true)
+          || introduction.recordedInstances.contains(instance))
     }
-    return isKnown(peer.instance) || peer.recordedInstances?.contains(where: isKnown) == true
+    return isKnown(peer.instance) || peer.recordedInstances.contains(where: isKnown)
   }
 
   private mutating func remember(_ peer: PeerIntroduction) {

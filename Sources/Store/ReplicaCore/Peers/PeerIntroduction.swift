@@ -10,17 +10,16 @@ public struct PeerIntroduction: Hashable, Sendable {
   public var timeline: TimelineID?
   /// The sender's peer URLs, which may be newer than the receiver's member list.
   public var peerURLs: [String]
-  /// The data directory IDs in the sender's member list, or nil if its release does not send them.
+  /// The data directory IDs in the sender's member list.
   ///
   /// Clients never see these IDs, so knowing one proves membership. The timeline ID is public, and proves nothing.
-  public var recordedInstances: [MemberInstance]?
-  /// The members that have a data directory ID in the sender's member list. Earlier releases send none.
+  public var recordedInstances: [MemberInstance]
+  /// The members that have a data directory ID in the sender's member list.
   package var recordedMembers: [MemberID] = []
 
-  /// Creates handshake data. The default arguments match what an earlier release sends.
   public init(
     member: MemberID, instance: MemberInstance = .unknown, timeline: TimelineID? = nil,
-    peerURLs: [String] = [], recordedInstances: [MemberInstance]? = nil
+    peerURLs: [String] = [], recordedInstances: [MemberInstance] = []
   ) {
     self.member = member
     self.instance = instance
@@ -30,7 +29,7 @@ public struct PeerIntroduction: Hashable, Sendable {
   }
 
   /// Whether the sender has a timeline ID or recorded data directory IDs, which identify the origin of its data.
-  var hasHistory: Bool { timeline != nil || recordedInstances?.isEmpty == false }
+  var hasHistory: Bool { timeline != nil || !recordedInstances.isEmpty }
 }
 
 /// Whether a member accepts traffic from another one.

@@ -223,7 +223,7 @@ extension Replica {
     _ change: StoreCommand, by author: CommandAuthor, at index: LogIndex,
     into effects: inout [ReplicaEffect]
   ) -> Result<StoreResult, StoreError> {
-    // Record the lease's owner only if all members support that: earlier releases do not.
+    // An entry from below this level recorded no owner of a lease, and its replay must not either.
     let user = cluster.level >= .instances ? author.caller?.user.bytes ?? [] : []
     let leaseChange = configuration.keepsJournal ? leaseChange(change) : nil
     configuration.budgets?.noteLiveBytes()

@@ -8,8 +8,8 @@ public struct ForwardedProposal: Hashable, Sendable {
   public var number: UInt64
   /// The log entry's payload: the encoded command, prefixed with this member's ID and the request number.
   public var payload: Bytes
-  /// The only term in which the leader may append the proposal. Nil after `leaderIgnoresTerms`.
-  public var term: Term?
+  /// The only term in which the leader may append the proposal.
+  public var term: Term
 }
 
 /// Forwarding proposals to the leader. The follower responds once it has applied the entry itself, so that its client
@@ -28,13 +28,10 @@ extension Replica {
     guard undecided.count < ReplicaLimits.queuedProposals else {
       return effects.append(.respond(proposal.id, .failure(.tooManyRequests)))
     }
-    let isBound = term != uncheckedTerm
-    let number = undecided.add(
-      .init(id: proposal.id, term: term, isBoundToTerm: isBound, deadline: now + timeout))
+    let number = undecided.add(.init(id: proposal.id, term: term, deadline: now + timeout))
     let envelope = Envelope(origin: configuration.member, number: number)
     proposals.append(
-      ForwardedProposal(
-        number: number, payload: envelope.around(proposal.payload), term: isBound ? term : nil))
+      ForwardedProposal(number: number, payload: envelope.around(proposal.payload), term: term))
   }
 
   func send(_ proposals: [ForwardedProposal], into effects: inout [ReplicaEffect]) {
@@ -78,7 +75,7 @@ extension Replica {
   /// log, so a write that is bound to one of them will never be applied, and is safe to repeat.
   func failUndecided(before term: Term, into effects: inout [ReplicaEffect]) {
     for write in undecided.remove(where: { $0.term < term }) {
-      effects.append(.respond(write.id, .failure(write.isBoundToTerm ? .noLeader : .leaderChanged)))
+      effects.append(.respond(write.id, .failure(.noLeader)))
     }
   }
 

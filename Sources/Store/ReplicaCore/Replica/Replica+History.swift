@@ -19,7 +19,7 @@ extension Replica {
   /// applied. So a member that has a write in its log can determine that write's timeline, even after a crash.
   func proposeTimeline(into effects: inout [ReplicaEffect]) {
     guard timeline.id == nil || timeline.forkIndex != nil, isServing, !hasTimelineProposal,
-      cluster.level >= .timelines, node.acceptsProposals, let wallTime
+      !needsMigration, node.acceptsProposals, let wallTime
     else { return }
     hasTimelineProposal = true
     let revision = timeline.forkIndex == nil ? .zero : forkRevision(at: wallTime)
@@ -49,7 +49,6 @@ extension Replica {
   /// Returns the timestamp entry that the leader must log before a batch of commands, if one is due.
   func takeTimeMark(before commands: some Sequence<Command>) -> Command? {
     guard let wallTime, RevisionTimes.needsMark(at: wallTime, last: lastTimeMark),
-      cluster.level >= .timelines,
       commands.contains(where: {
         $0.mayMakeRevision || configuration.keepsJournal && $0.isJournaled
       })

@@ -175,6 +175,7 @@ extension Replica {
     hasQuotaProposal = false
     refusedBytes = 0
     hasTimelineProposal = false
+    hasMigrationProposal = false
     lastTimeMark = nil
     for entry in pending[pendingHead...] {
       switch entry.origin {

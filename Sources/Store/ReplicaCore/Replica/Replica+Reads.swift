@@ -74,10 +74,13 @@ extension Replica {
     stepRaft(.read(reads.add(purpose)), into: &effects)
   }
 
+  /// Whether reads must wait for the migration, or for the revision bump after a restore. Before that
+  /// bump, clients may have seen a higher revision than the current one.
+  var postponesReads: Bool { timeline.forkIndex != nil || needsMigration }
+
   /// Serves the confirmed reads whose index has been applied.
   func completeReads(into effects: inout [ReplicaEffect]) {
-    // After a restore, reads wait for the revision bump: clients may have seen a higher revision than the current one.
-    if timeline.forkIndex != nil { return }
+    if postponesReads { return }
     for purpose in reads.takeServable(applied: node.lastApplied) {
       switch purpose {
       case .read(let id): effects.append(.respond(id, .success(.readable)))

@@ -24,6 +24,7 @@ extension Replica {
     // member then stops reporting its lost state.
     defer { recoveringMembers.removeAll { !node.awaitsDecision($0.member, in: $0.instance) } }
     guard isServing else { return admitSecondVoter(into: &effects) }
+    if needsMigration { return }
     // A member that has recorded IDs and no timeline looks like data from before timelines. If it
     // were removed, its peers would report two histories. So the timeline comes first in the log.
     proposeTimeline(into: &effects)
@@ -98,7 +99,7 @@ extension Replica {
       }
   }
 
-  /// Returns whether a member may have voted or acknowledged entries. Below feature level `instances`, that is assumed.
+  /// Returns whether a member may have voted or acknowledged entries. Stores below feature level `instances` have no record of that.
   private func hasParticipated(_ member: ClusterMember) -> Bool {
     cluster.level < .instances || member.isParticipating || !member.clientURLs.isEmpty
   }
@@ -111,7 +112,6 @@ extension Replica {
 
   /// Records the data directory IDs of active members: all after a bootstrap or an upgrade, and then each new member's.
   private func recordInstances(into effects: inout [ReplicaEffect]) {
-    guard cluster.level >= .instances else { return }
     let heard = [(configuration.member, configuration.instance)] + node.followerInstances
     let updates = heard.filter { member, instance in
       guard instance != .unknown, let known = cluster.member(member) else { return false }

@@ -64,7 +64,7 @@ extension Replica {
         confirm(.read(id), into: &effects)
         continue
       }
-      guard isServing, !hasTimelineProposal else {
+      guard isServing, !hasTimelineProposal, !needsMigration else {
         if case .propose(let proposal) = request {
           forward(proposal, &forwards, into: &effects)
           continue

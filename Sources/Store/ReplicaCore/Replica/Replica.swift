@@ -72,8 +72,6 @@ public final class Replica {
   var renewsAtOnce = false
   var node: RaftNode
   var undecided: UndecidedWrites
-  /// The last term of a `leaderIgnoresTerms` event.
-  var uncheckedTerm = Term.zero
   /// Whether this leader accepts no proposals because it is transferring leadership.
   var isTransferring = false
   /// For how many more ticks the successor of a live leader is expected to take over.
@@ -113,6 +111,8 @@ public final class Replica {
   var timeline: Timeline
   /// Whether this leader has proposed a new ID for the store's history that is not applied yet.
   var hasTimelineProposal = false
+  /// Whether this leader has proposed to raise the store to the oldest level that it serves.
+  var hasMigrationProposal = false
   /// The last timestamp that this leader has proposed for dating revisions.
   var lastTimeMark: WallTime?
   /// Whether `history` has times from the log, and not this member's estimates.
@@ -266,9 +266,7 @@ public final class Replica {
   /// Whether reads are linearizable without contacting other members. That requires a single voter that has finished
   /// the startup replay and applied its term's first entry.
   public var servesReadsLocally: Bool {
-    guard isServing, !hasFailed, timeline.forkIndex == nil, let index = node.readIndex else {
-      return false
-    }
+    guard isServing, !hasFailed, !postponesReads, let index = node.readIndex else { return false }
     return index <= node.lastApplied
   }
 
@@ -357,7 +355,6 @@ public final class Replica {
       snapshotsInFlight[member] = last
       stepRaft(.snapshotSent(to: member, last: last), into: &effects)
     case .forwardRefused(let refusals): refuse(refusals, into: &effects)
-    case .leaderIgnoresTerms(let term): uncheckedTerm = max(uncheckedTerm, term)
     case .unreachable(let member): stepRaft(.unreachable(member), into: &effects)
     case .removalKnown(let member): stepRaft(.removalKnown(by: member), into: &effects)
     case .transferLeadership(let member):
@@ -381,6 +378,7 @@ public final class Replica {
       markLog(atOnce: true, into: &effects)
     }
     if isTransferring { isTransferring = node.role == .leader && !node.acceptsProposals }
+    proposeMigration(into: &effects)
     proposeTimeline(into: &effects)
     if (servesReadsLocally && !isStopping) != renewsAtOnce {
       renewsAtOnce.toggle()

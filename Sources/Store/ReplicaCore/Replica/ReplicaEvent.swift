@@ -114,8 +114,6 @@ public enum ReplicaEvent: Sendable {
   case removalKnown(by: MemberID)
   /// The leader rejected forwarded proposals, or they were certainly not sent.
   case forwardRefused([(number: UInt64, error: ProposalError)])
-  /// The leader of this term runs a release that cannot bind forwarded proposals to a term.
-  case leaderIgnoresTerms(Term)
   /// Transfer leadership to another member, if this one is the leader.
   case transferLeadership(to: MemberID)
   /// The member is about to stop, so checkpoint the remaining lease TTLs.

@@ -7,10 +7,8 @@ internal import KeelsonRaft
 struct UndecidedWrites {
   struct Write {
     var id: RequestID
-    /// The term of the leader that got the write.
+    /// The term of the leader that got the write. It can enter the log only in that term.
     var term: Term
-    /// Whether the write can enter the log only in that term.
-    var isBoundToTerm = true
     /// The write's entry, if this member appended it. A forwarded write has an envelope instead.
     var entry: EntryID?
     var deadline: MonotonicTime

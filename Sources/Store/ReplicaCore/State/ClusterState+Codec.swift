@@ -10,8 +10,7 @@ extension ClusterState {
   /// Encodes the state, for the engine and for other members.
   public func encoded() -> Bytes {
     var writer = ByteWriter(capacity: 256)
-    // Below feature level `instances`, write version 3, which members of earlier releases can read.
-    writer.append(level >= .instances ? Self.codecVersion : 3)
+    writer.append(Self.codecVersion)
     writer.appendVarint(cluster.rawValue)
     writer.appendVarint(UInt64(members.count))
     for member in members { writer.append(member) }

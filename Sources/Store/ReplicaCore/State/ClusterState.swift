@@ -167,10 +167,8 @@ public struct ClusterState: Hashable, Sendable {
     (only.isLearner, only.isAutoPromoted, only.recoveringInstance) = (false, false, nil)
     // The member's own vote must count, even if another data directory is recorded for it.
     if only.instance != .unknown { only.instance = instance }
-    // The new history needs a timeline. Beyond that, an upgrade must stay reversible.
     var reduced = ClusterState(
-      cluster: cluster, members: [only], alarms: alarms, level: max(level, .timelines),
-      removed: removed)
+      cluster: cluster, members: [only], alarms: alarms, level: level, removed: removed)
     reduced.noteRemoved(members.map(\.id).filter { $0 != id })
     return reduced
   }

@@ -5,7 +5,7 @@ import Testing
 
 @testable import KeelsonReplicaCore
 
-/// What the exploration leaves out: timing, earlier releases, and peers that cannot be trusted.
+/// What the exploration leaves out: timing, and peers that cannot be trusted.
 @Suite("A member that proposes a cluster")
 struct JoinStateMachineTests {
   private func founder(of count: UInt64 = 3, _ change: (inout JoinSettings) -> Void = { _ in })
@@ -80,14 +80,6 @@ struct JoinStateMachineTests {
       contacts: [contact])
     let caller = PeerIntroduction(member: MemberID(2), peerURLs: ["former"])
     #expect(machine.step(.handshake(caller, isMisaddressed: true)) == [.fetchMemberLists(["new"])])
-  }
-
-  @Test("withdraws for a peer of a release that names no history", arguments: [false, true])
-  func earlierRelease(isMisaddressed: Bool) throws {
-    var machine = try founder()
-    _ = machine.step(
-      .handshake(PeerIntroduction(member: MemberID(5)), isMisaddressed: isMisaddressed))
-    #expect(machine.state == .waiting)
   }
 
   @Test(

@@ -1,20 +1,16 @@
-"""A store of feature level 4 under this release: it keeps its level until the upgrade is finalized."""
+"""A rehearsal of the next upgrade: with TEST_NEWEST_LEVEL=6, a store keeps level 5 until the upgrade is finalized."""
 
 import json
-import shutil
 import time
 import unittest
 from pathlib import Path
 from typing import Any
 
-from harness import PROGRAMS, Case, Member, must_run, named, until
+from harness import PROGRAMS, Case, Member, must_run, until
 from review.support import Cluster
 
-LEVEL_4 = Path(__file__).parents[3] / "Store/MemberTests/Released/member-4.tar.gz"
+LEVEL_5 = Path(__file__).parents[3] / "Store/MemberTests/Released/member-5.tar.gz"
 WEEK = 7 * 86_400
-RULES = "/apis/resource.k8s.io/v1/devicetaintrules"
-RULE = named("broken", apiVersion="resource.k8s.io/v1", kind="DeviceTaintRule", spec={"taint": {"key": "a", "effect": "NoSchedule"}})
-COMMAND = "keelsonctl upgrade finalize"
 # A member looks at its clock twice a second.
 TICKS_SECONDS = 1.5
 
@@ -25,75 +21,37 @@ def status(cluster: Cluster) -> dict[str, Any]:
 
 class Finalizing(Case):
     def upgraded(self, *flags: str, seconds_before: int = 0) -> Cluster:
-        must_run("tar", "-xzf", LEVEL_4, "-C", self.folder)
+        must_run("tar", "-xzf", LEVEL_5, "-C", self.folder)
         (self.folder / "data").rename(self.folder / "m")
         self.set_clock(seconds_before)
         return Cluster(self, *flags)
 
     def set_clock(self, seconds: int) -> None:
         """This is format 1 of the file, which later releases must read."""
-        (self.folder / "m/upgrade-clock").write_text(f"1 5 {seconds}\n")
+        (self.folder / "m/upgrade-clock").write_text(f"1 6 {seconds}\n")
 
     def test_clock_and_hold(self) -> None:
         # The clock is left from an upgrade that was undone, so it must not count.
         cluster = self.upgraded(seconds_before=WEEK)
         self.assertIn(status(cluster)["secondsLeft"], range(WEEK - 300, WEEK + 1))
-        self.assertRegex(cluster.ctl("upgrade", "status"), r"at feature level 4\. It rises to 5 in (7d0h|6d23h)")
+        self.assertRegex(cluster.ctl("upgrade", "status"), r"at feature level 5\. It rises to 6 in (7d0h|6d23h)")
         self.assertRegex(cluster.etcd("/metrics").content, r"\nkeelson_feature_level_wait_seconds 604\d{3}\n")
-        self.assertEqual(cluster.get("/apis/keelson.dev/v1/health")["upgrade"]["nextLevel"], 5)
-        self.assertIn(COMMAND, cluster.call("POST", RULES, RULE)[1]["message"])
-        self.assertIn(COMMAND, cluster.attempt("apply", "-f", cluster.write(RULE)).stderr)
+        self.assertEqual(cluster.get("/apis/keelson.dev/v1/health")["upgrade"]["nextLevel"], 6)
 
         self.assertIn("the upgrade is held", cluster.ctl("upgrade", "hold"))
         cluster.process.stop()
         self.set_clock(WEEK)
         cluster.start("--force-new-cluster")
         time.sleep(TICKS_SECONDS)
-        self.assertEqual(status(cluster)["level"], 4)
+        self.assertEqual(status(cluster)["level"], 5)
 
         cluster.ctl("upgrade", "resume")
-        until(lambda: status(cluster)["level"] == 5, "the finalization")
-        cluster.create(RULES, RULE)
+        until(lambda: status(cluster)["level"] == 6, "the finalization")
         self.assertIn("No upgrade waits", cluster.ctl("upgrade", "finalize"))
 
     def test_at_once(self) -> None:
         cluster = self.upgraded("--upgrade-finalize-after=0s")
-        until(lambda: status(cluster)["level"] == 5, "the finalization")
-
-    def test_restore_keeps_the_level(self) -> None:
-        target = self.folder / "target"
-        target.mkdir()
-        source = f"--target=file://{target}"
-        cluster = self.upgraded(f"--backup-target=file://{target}", "--backup-upload-interval=20ms", "--backup-drill=false")
-
-        def restored_level(is_manual: bool) -> int:
-            cluster.ctl("put", "order", "tea")
-            cluster.ctl("cluster", "check", "--voters=1")
-            if is_manual:
-                cluster.ctl("backup", "create", source)
-            copy = Member(self, "--unsafe-no-fsync", name="copy")
-            cluster.ctl("backup", "restore", source, "--data-dir", copy.data)
-            copy.start(f"--initial-advertise-peer-urls={copy.peer}")
-            page = copy.etcd("/metrics").content
-            copy.process.kill()
-            shutil.rmtree(copy.data)
-            return int(page.split("\nkeelson_feature_level ")[1].split()[0])
-
-        self.assertEqual(restored_level(is_manual=False), 4)
-        cluster.ctl("snapshot", "save", self.folder / "state.db")
-        self.assertIn(b'"keelsonFeatureLevel":"4"', (self.folder / "state.db").read_bytes())
-        notes = cluster.attempt("snapshot", "restore", self.folder / "state.db", "--data-dir", self.folder / "restored").stderr
-        self.assertIn("stays at feature level 4", notes)
-
-        # The release of level 4 did not write this field.
-        for file in target.glob("*/full/*.json"):
-            manifest = json.loads(file.read_text())
-            self.assertEqual(manifest.pop("featureLevel"), 4)
-            (self.folder / "next").write_text(json.dumps(manifest))
-            (self.folder / "next").rename(file)
-        self.assertEqual(restored_level(is_manual=True), 4)
-        cluster.ctl("upgrade", "finalize")
-        self.assertEqual(restored_level(is_manual=True), 5)
+        until(lambda: status(cluster)["level"] == 6, "the finalization")
 
     def test_needs_all_members_and_a_backup(self) -> None:
         target = self.folder / "target"
@@ -107,15 +65,15 @@ class Finalizing(Case):
 
         peers = f"--initial-cluster=m={cluster.peer},second={second.peer}"
         second.launch(peers, "--initial-cluster-state=existing", f"--initial-advertise-peer-urls={second.peer}")
-        until(lambda: status(cluster).get("nextLevel") == 5, "the second member")
+        until(lambda: status(cluster).get("nextLevel") == 6, "the second member")
         cluster.ctl("upgrade", "hold")
         command = self.start(PROGRAMS / "keelsonctl", "upgrade", "finalize", environment=cluster.environment)
         command.wait_until(lambda: "Waiting for a full backup: " in command.log.read_text())
-        self.assertEqual(status(cluster)["level"], 4)
+        self.assertEqual(status(cluster)["level"], 5)
 
         target.mkdir()
         until(lambda: command.child.poll() is not None, "the command")
-        self.assertRegex(command.log.read_text(), r"is at feature level 5\.\n.*\n  keelsonctl backup restore .* --to-revision \d+")
+        self.assertRegex(command.log.read_text(), r"is at feature level 6\.\n.*\n  keelsonctl backup restore .* --revision \d+")
         self.assertFalse(status(cluster)["held"])
 
 

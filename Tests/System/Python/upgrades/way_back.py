@@ -9,11 +9,13 @@ import threading
 import unittest
 from http.client import HTTPException
 from pathlib import Path
+from typing import Any
 
-from harness import PROGRAMS, Case, Member, Word, encryption, must_run, named, run, start_cluster, until
+from harness import OPEN_MEMBER, PROGRAMS, Case, Member, Word, encryption, must_run, named, run, start_cluster, until
 from review.support import core, manifest
 
 PREVIOUS = Path(os.environ["PREVIOUS"])
+FIXTURE = Path(__file__).parents[3] / "Store/MemberTests/Released/release-0.4.0.tar.gz"
 NAMESPACES = "/api/v1/namespaces"
 
 
@@ -23,7 +25,7 @@ class Machine(Member):
     programs = PREVIOUS
 
     def launch(self, *flags: str) -> None:
-        self.process = self.case.start(self.programs / "keelson", *self.flags, *flags)
+        self.process = self.case.start(self.programs / "keelson", *self.flags, *flags, environment=OPEN_MEMBER)
 
 
 class Writer(threading.Thread):
@@ -74,11 +76,11 @@ class WayBack(Case):
         items = [manifest("ConfigMap", named("settings", data={"a": text})), manifest("ConfigMap", hook)]
         file.write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": items}))
         # The wait records an outcome.
-        words = ["--applyset=set", "--prune", *(["--wait"] if programs == PROGRAMS else [])]
-        must_run(programs / "keelsonctl", "apply", "-f", file, *words, "--kubeconfig", self.members[0].kubeconfig)
+        words = ["--applyset=set", "--prune", "--wait"]
+        must_run(programs / "keelsonctl", "kube", "apply", "-f", file, *words, "--kubeconfig", self.members[0].kubeconfig)
 
     def roll_back(self, programs: Path, version: int, expected: str) -> None:
-        words = ["rollback", "--applyset=set", f"--to={version}", "--yes"]
+        words = ["kube", "rollback", "set", f"--to={version}", "--yes"]
         must_run(programs / "keelsonctl", *words, "--kubeconfig", self.members[0].kubeconfig)
         self.assertEqual(self.members[0].get(core("configmaps/settings"))["data"], {"a": expected})
 
@@ -139,7 +141,7 @@ class WayBack(Case):
 
     def check(self, names: str) -> None:
         (self.folder / "target").mkdir()
-        self.target = f"--target=file://{self.folder}/target"
+        self.target = f"--backup-target=file://{self.folder}/target"
         self.keys = encryption(self.folder / "keys", ["secrets"], "a")
         self.numbers = itertools.count()
         flags = [self.keys, f"--backup-target=file://{self.folder}/target", "--bcrypt-cost=4"]
@@ -171,6 +173,38 @@ class WayBack(Case):
 
     def test_three_members(self) -> None:
         self.check("abc")
+
+    def test_held_at_level_4(self) -> None:
+        """The first upgraded member is a follower, so the leader of the earlier release must raise the level."""
+        must_run("tar", "-xzf", FIXTURE, "-C", self.folder, "held")
+        (self.folder / "target").mkdir()
+        self.members = [Machine(self, f"--backup-target=file://{self.folder}/target", name=name) for name in ["held", "b", "c"]]
+        for member in self.members:
+            member.flags.append(f"--initial-advertise-peer-urls={member.peer}")
+        first = self.members[0].start()
+
+        def status() -> dict[str, Any]:
+            return json.loads(self.control(PREVIOUS, "upgrade", "status", "-o", "json"))
+
+        self.control(PREVIOUS, "member", "update", status()["members"][0]["id"], f"--peer-urls={first.peer}")
+        for count, member in enumerate(self.members[1:], start=2):
+            self.control(PREVIOUS, "member", "add", member.name, "--learner", "--promote-when-ready", f"--peer-urls={member.peer}")
+            peers = ",".join(f"{each.name}={each.peer}" for each in self.members[:count])
+            member.start(f"--initial-cluster={peers}", "--initial-cluster-state=existing")
+        self.assertEqual((status()["level"], status()["held"]), (4, True))
+
+        self.members.reverse()
+        self.writer = Writer(self.members)
+        self.writer.start()
+        self.addCleanup(self.writer.ends.set)
+        self.members[0].process.kill()
+        self.members[0].programs = PROGRAMS
+        self.members[0].start()
+        self.assertEqual(status()["level"], 5)
+        self.install(PROGRAMS)
+        self.install(PREVIOUS)
+        self.check_keys(["/keelson/upgrade-hold"], first.endpoint)
+        print(f"{len(self.writer.acknowledged)} writes were acknowledged")
 
 
 unittest.main()

@@ -118,7 +118,7 @@ struct PeerPortTests {
         _ = try await connection.unary(PeerPath.hello, message: hello.encoded())
       }
       let identity = StreamIdentity(
-        cluster: caller.cluster, from: caller.from, to: to, protocolNumber: 3)
+        cluster: caller.cluster, from: caller.from, to: to, protocolNumber: 4)
       let ended = Mutex<String?>(nil)
       let stream = connection.openStream(
         path, headers: [(ByteString(StreamIdentity.header), ByteString(identity.text))],
@@ -208,18 +208,24 @@ struct PeerPortTests {
     let fields = status.output.split(separator: ", ")
     let to = MemberID(try #require(fields.count > 1 ? UInt64(fields[1], radix: 16) : nil))
 
+    let json = try await port.server.control(
+      ["--user", "root:secret", "endpoint", "status", "-w", "json"])
+    let digits = try #require(json.output.firstMatch(of: /"raftTerm":(\d+)/)).output.1
+    let term = Term(try #require(UInt64(digits)))
+
     let connection = try await port.connect(as: "member")
     let hello = PeerHello(
       cluster: cluster, from: member, to: to, protocols: PeerProtocol.supported, version: "test")
     _ = try await connection.unary(PeerPath.hello, message: hello.encoded())
-    let identity = StreamIdentity(cluster: cluster, from: member, to: to, protocolNumber: 3)
+    let identity = StreamIdentity(cluster: cluster, from: member, to: to, protocolNumber: 4)
     let responded = Mutex(false)
     let stream = connection.openStream(
       PeerPath.messages, headers: [(ByteString(StreamIdentity.header), ByteString(identity.text))],
       onSent: { _ in },
       onMessage: { _ in responded.withLock { $0 = true } }, onEnd: { _ in })
     let command = Command.access(.disable).encoded(by: .member)
-    stream.send(PeerFrame.encode([.request(number: 1, .propose, PeerCallCodec.encode([command]))]))
+    let call = PeerCallCodec.encode([command], term: term)
+    stream.send(PeerFrame.encode([.request(number: 1, .proposeInTerm, call)]))
     try await waitUntil("a response") { responded.withLock { $0 } }
     await connection.close()
     let refused = try await port.server.control(["put", "key", "value"])
