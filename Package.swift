@@ -721,6 +721,13 @@ let package = Package(
         "StoredObjects", "ObjectPrinting", "Primitives", "Serialization",
       ]),
     tests(
+      "ObjectTools/AccessReview",
+      [
+        "APIMachinery", "Access", "AccessReview", "Authorization", "Descriptors", "Documents",
+        "Manifests", "ObjectSources", "Primitives",
+      ],
+      exclude: ["cases.yaml"]),
+    tests(
       "ObjectTools/Manifests",
       [
         "APIMachinery", "Admission", "Authorization", "Documents", "FieldManager", "Kinds",
