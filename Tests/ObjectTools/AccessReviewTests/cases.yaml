@@ -97,7 +97,7 @@ cases:
     founder default: ["create,patch,escalate,bind roles rbac.authorization.k8s.io new", create rolebindings rbac.authorization.k8s.io]
     proxy: ["impersonate:arbitrary-node nodes authentication.k8s.io", "impersonate-on:arbitrary-node:create serviceaccounts/token"]
     harmless: ["impersonate:arbitrary-node nodes authentication.k8s.io", "impersonate-on:arbitrary-node:get pods"]
-  chains: ["User evictor: ?", "User founder: ?", "User proxy: ?"]
+  chains: ["User evictor: pod admin", "User founder: bind escalate token admin", "User proxy: impersonate admin"]
 
 - name: bootstrap tokens
   bindings: [group/system:bootstrappers:workers cluster-admin]
@@ -110,29 +110,29 @@ cases:
 - name: a pod escapes from a namespace without Pod Security
   objects: [*cd]
   grants: {ann default: create pods, bob cd: create pods}
-  chains: ["User ann: ?"]
+  chains: ["User ann: escape node"]
 
 - name: rules that name the pods of a workload
   objects: [{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {selector: *selector, template: *privileged}}]
   grants: {ann default: create pods/exec core db-0, bob default: create pods/exec core web-0}
-  chains: ["User ann: ?"]
+  chains: ["User ann: exec node"]
 
 - name: a workload in an undeclared namespace
   objects: [{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: agent, namespace: monitoring}, spec: {selector: *selector, template: *privileged}}]
   grants: {ann: create pods/exec, bob: get pods/exec, eve: get pods/log}
-  chains: ["User ann: ?", "User bob: ?"]
+  chains: ["User ann: exec node", "User bob: exec node"]
 
 - name: only some capabilities open the node
   objects:
   - {apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {containers: [{name: c, image: i, securityContext: {capabilities: {add: [SYS_MODULE]}}}]}}
   - {apiVersion: v1, kind: Pod, metadata: {name: b}, spec: {containers: [{name: c, image: i, securityContext: {capabilities: {add: [NET_BIND_SERVICE]}}}]}}
   grants: {ann default: create pods/exec core a, bob default: create pods/exec core b}
-  chains: ["User ann: ?"]
+  chains: ["User ann: exec node"]
 
 - name: a Deployment implies ReplicaSets
   objects: [*plainWeb]
   grants: {ann default: patch replicasets apps}
-  chains: ["User ann: ?"]
+  chains: ["User ann: escape node"]
 
 - name: a workload implies its account, which is still reported as missing
   objects: [*confined, *web]
@@ -163,20 +163,20 @@ cases:
   - {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: edit}}
   - {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: "system:aggregate-to-view"}, rules: [{apiGroups: [""], resources: [pods], verbs: [create]}]}
   bindings: [ann edit default, bob view default]
-  chains: ["User ann: ?", "User bob: ?"]
+  chains: ["User ann: escape node", "User bob: escape node"]
 
 - name: a role aggregates roles without labels
   objects:
   - {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: plain}, rules: [{apiGroups: [""], resources: [pods], verbs: [create]}]}
   - {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: all}, aggregationRule: {clusterRoleSelectors: [{matchExpressions: [{key: kubernetes.io/bootstrapping, operator: DoesNotExist}]}]}}
   bindings: [ann all default]
-  chains: ["User ann: ?"]
+  chains: ["User ann: escape node"]
 
 - name: the own rules of an aggregated role count
   objects:
   - {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: sum}, rules: [{apiGroups: [""], resources: [pods], verbs: ["*"]}], aggregationRule: {clusterRoleSelectors: [*selector]}}
   bindings: [ann sum]
-  chains: ["User ann: ?"]
+  chains: ["User ann: escape node"]
   findings: ["wildcard: ClusterRole sum"]
 
 - name: public, wildcard and dangling grants
@@ -194,7 +194,7 @@ cases:
     pods: write /registry/pods/cd/
     reader: read /registry/secrets/cd/
     maps: write /registry/configmaps/
-  chains: ["EtcdUser backup: etcd", "EtcdUser one-binding: etcd", "EtcdUser one-role: etcd escalate", "EtcdUser pods: etcd pod admin"]
+  chains: ["EtcdUser backup: etcd", "EtcdUser one-binding: etcd", "EtcdUser one-role: etcd escalate", "EtcdUser pods: etcd node"]
   who:
     read secrets/db cd: [backup etcd, reader etcd, root etcd]
 
