@@ -21,7 +21,7 @@ def status(cluster: Cluster) -> dict[str, Any]:
 
 class Finalizing(Case):
     def upgraded(self, *flags: str, seconds_before: int = 0) -> Cluster:
-        must_run("tar", "-xzf", LEVEL_5, "-C", self.folder)
+        must_run("tar", "-xzf", LEVEL_5, "-C", self.folder, "data")
         (self.folder / "data").rename(self.folder / "m")
         self.set_clock(seconds_before)
         return Cluster(self, *flags)
