@@ -173,7 +173,8 @@ final class S3Client: Sendable {
           }
           throw failure(cause, request, credentialsFrom: source)
         }
-        try http.sleep(seconds: .random(in: 0.5...1) * min(20, 0.05 * Double(1 << attempt)))
+        let backoff = Backoff(from: .milliseconds(50), to: .seconds(20), hasJitter: true)
+        try http.sleep(seconds: backoff.delay(attempt) / .seconds(1))
       }
     }
   }

@@ -55,7 +55,8 @@ struct ContentDeleter: Sendable {
     }
     if deletions > 0 {
       // Back off exponentially. `objectWasDeleted` ends the wait early once all objects are gone.
-      pass.requeue(after: pendingObjects <= 0 ? 0 : 1 << min(attempts, 6))
+      let delay = Backoff(from: .seconds(1), to: .seconds(64)).delay(Int(attempts))
+      pass.requeue(after: pendingObjects <= 0 ? 0 : delay.components.seconds)
       attempts += 1
     } else if !isEmpty {
       pass.requeue(after: Self.pauseSeconds)

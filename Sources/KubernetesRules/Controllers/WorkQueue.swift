@@ -13,7 +13,7 @@ struct WorkQueue: Sendable {
   /// The number of consecutive reconciliations of each key that produced a write.
   private var attempts: [Bytes: Int] = [:]
 
-  private static let pauseSecondsMax: Int64 = 256
+  private static let backoff = Backoff(from: .seconds(1), to: .seconds(256))
 
   /// Whether no key is ready now.
   var isEmpty: Bool { ready.isEmpty }
@@ -62,7 +62,7 @@ struct WorkQueue: Sendable {
     } else if isWritten {
       let attempt = attempts[key, default: 0]
       attempts[key] = attempt + 1
-      add(key, at: now + min(1 << Int64(min(attempt, 16)), Self.pauseSecondsMax))
+      add(key, at: now + Self.backoff.delay(attempt).components.seconds)
     } else {
       attempts[key] = nil
     }

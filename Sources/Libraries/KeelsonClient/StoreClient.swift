@@ -167,7 +167,8 @@ public final class StoreClient: Sendable {
           options.repetition != .unsent || failure.outcome == .notApplied,
           !deadline.hasPassed, deadline.instant != nil || attempts < Self.attemptsMax
         else { throw failure }
-        try await deadline.sleep(.milliseconds(25 << min(attempts, 4)))
+        let backoff = Backoff(from: .milliseconds(25), to: .milliseconds(400))
+        try await deadline.sleep(backoff.delay(attempts))
         // Callers tell a lasting overload or a learner from a timeout by the error's code.
         if deadline.hasPassed, failure.code != .unavailable { throw failure }
       }

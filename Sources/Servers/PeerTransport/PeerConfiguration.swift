@@ -34,8 +34,8 @@ public struct PeerConfiguration: Sendable {
 enum PeerTimes {
   /// The timeout for connecting, and for the handshake.
   static let connectSeconds = 3.0
-  /// The initial reconnect backoff, which doubles after each failure.
-  static let initialBackoff = Duration.milliseconds(20)
+  /// The delays between attempts to reconnect, or to send a snapshot.
+  static let backoff = Backoff(from: .milliseconds(20), to: maxBackoff, hasJitter: true)
   /// The maximum backoff. `MemberConfiguration.bootstrapDelay` must be longer.
   static let maxBackoff = Duration.seconds(1)
   static let pingInterval = Duration.seconds(1)

@@ -300,7 +300,7 @@ final class PeerConnection: @unchecked Sendable {
   }
 
   private func run() async {
-    var backOff = ExponentialBackoff()
+    var backOff = PeerTimes.backoff
     var outage = Outage(peerConnection: self)
     var attempt = 0
     while let urls = runningURLs() {

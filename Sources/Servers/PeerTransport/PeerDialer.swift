@@ -107,19 +107,3 @@ enum PeerPath {
   static let state = "/keelson.peer.v1.Peer/State"
   static let members = "/keelson.peer.v1.Peer/Members"
 }
-
-/// Exponential backoff with a cap. Each delay is reduced by up to half at random, so that members do not retry in
-/// lockstep.
-struct ExponentialBackoff {
-  private var pause = PeerTimes.initialBackoff
-
-  mutating func next() -> Duration {
-    defer { pause = min(pause * 2, PeerTimes.maxBackoff) }
-    return pause * Double.random(in: 0.5...1)
-  }
-
-  mutating func reset() { pause = PeerTimes.initialBackoff }
-
-  /// Jumps to the maximum delay, for errors that will not resolve soon.
-  mutating func exhaust() { pause = PeerTimes.maxBackoff }
-}

@@ -44,7 +44,7 @@ struct SnapshotSender: Sendable {
   func run() async -> LogIndex? {
     let transfer = UInt64.random(in: 1...UInt64.max)
     var window = Window()
-    var backOff = ExponentialBackoff()
+    var backOff = PeerTimes.backoff
     var lastProgress = ContinuousClock.Instant.now
     var attempts = 0
     while !Task.isCancelled {

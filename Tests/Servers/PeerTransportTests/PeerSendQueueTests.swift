@@ -85,14 +85,4 @@ struct PeerSendQueueTests {
     #expect(dropped.messages == 1)
     #expect(queue.isEmpty && queue.byteCount == 0)
   }
-
-  @Test("the backoff grows up to a limit")
-  func backOff() {
-    var backOff = ExponentialBackoff()
-    var last = Duration.zero
-    for _ in 0..<20 { last = backOff.next() }
-    #expect(last <= PeerTimes.maxBackoff && last >= PeerTimes.maxBackoff / 2)
-    backOff.reset()
-    #expect(backOff.next() <= PeerTimes.initialBackoff)
-  }
 }

@@ -55,7 +55,7 @@ package struct ContinuousMirror: Sendable {
 
   /// Runs until the task is cancelled, or an error needs the operator.
   package func run() async throws {
-    var backoff = Self.pauseMin
+    var backoff = Backoff(from: Self.pauseMin, to: Self.pauseMax)
     var lastProblem = ""
     while true {
       var started: ContinuousClock.Instant?
@@ -82,10 +82,9 @@ package struct ContinuousMirror: Sendable {
         continue
       }
       if .now - started > Self.pauseMax {
-        backoff = Self.pauseMin
+        backoff.reset()
       }
-      try await Task.sleep(for: backoff)
-      backoff = min(backoff * 2, Self.pauseMax)
+      try await Task.sleep(for: backoff.next())
     }
   }
 

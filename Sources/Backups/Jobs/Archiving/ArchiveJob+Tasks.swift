@@ -10,7 +10,7 @@ internal import Synchronization
 extension ArchiveJob {
   private static let flushWait = Duration.seconds(10)
   /// The longest pause after a failed backup. Each attempt reads the whole store.
-  private static let pauseSecondsMax: Int64 = 300
+  private static let backoff = Backoff(from: .seconds(1), to: .seconds(300))
 
   /// The state of the task thread.
   struct Tasks {
@@ -40,8 +40,8 @@ extension ArchiveJob {
       if isTaken, schedule.drills { _ = run(ArchiveTask(.drill, origin), session) }
       if isTaken { prune(session) }
       own.failures = isTaken && !state.withLock({ $0.needsBase }) ? 0 : own.failures + 1
-      let pause = own.failures == 0 ? 0 : min(Self.pauseSecondsMax, 1 << min(own.failures, 10))
-      own.notBefore = environment.now() + .seconds(pause)
+      let pause = own.failures == 0 ? .zero : Self.backoff.delay(own.failures)
+      own.notBefore = environment.now() + pause
     }
     if !session.isOver, let task = state.withLock({ $0.requests.first }) {
       _ = run(task, session)

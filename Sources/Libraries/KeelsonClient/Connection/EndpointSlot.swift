@@ -1,4 +1,5 @@
 internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// One endpoint and its current connection. Concurrent callers share one dial attempt.
@@ -111,11 +112,10 @@ final class EndpointSlot: Sendable {
     return outcome
   }
 
-  /// Backs off exponentially from 50 ms to 3 s, with jitter so that clients do not all reconnect at once.
+  private static let backoff = Backoff(from: .milliseconds(50), to: .seconds(3), hasJitter: true)
+
   private static func noteFailure(_ state: inout State) {
+    state.backoffUntil = .now + backoff.delay(state.failures)
     state.failures += 1
-    let milliseconds = min(3_000, 50 << min(state.failures - 1, 6))
-    let spread = Int.random(in: milliseconds / 2...milliseconds)
-    state.backoffUntil = .now + .milliseconds(spread)
   }
 }

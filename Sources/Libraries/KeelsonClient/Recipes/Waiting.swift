@@ -67,9 +67,10 @@ extension StoreClient {
 
   /// Backs off exponentially with jitter after a conflict.
   func pause(afterAttempt attempt: Int) async throws(KeelsonError) {
-    let longest = 2.0 * Double(1 << min(attempt, 7))
+    let longest = Backoff(from: .milliseconds(2), to: .milliseconds(256)).delay(attempt)
     do {
-      try await Task.sleep(for: .milliseconds(Double.random(in: 0.5...longest)))
+      // Competitors must spread over the whole interval, or they conflict again.
+      try await Task.sleep(for: max(.microseconds(500), longest * Double.random(in: 0...1)))
     } catch {
       throw .taskCancelled
     }

@@ -225,7 +225,8 @@ final class WatchSession: Sendable {
     stream?.cancel()
     if let slot { client.pool.reportFailure(of: slot) }
     do throws(KeelsonError) {
-      try await Deadline(after: nil).sleep(.milliseconds(20 << min(failures, 7)))
+      let backoff = Backoff(from: .milliseconds(20), to: .milliseconds(2_560))
+      try await Deadline(after: nil).sleep(backoff.delay(failures))
     } catch {
       end()
       throw error

@@ -41,7 +41,8 @@ struct SteadyClient: Sendable {
             finding.waits.addIncomplete(1)
             return finding
           }
-          try? await Task.sleep(for: .milliseconds(25 << min(attempts, 4)))
+          let backoff = Backoff(from: .milliseconds(25), to: .milliseconds(400))
+          try? await Task.sleep(for: backoff.delay(attempts))
         }
       }
       number += 1

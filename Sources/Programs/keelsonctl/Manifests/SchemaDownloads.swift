@@ -101,10 +101,9 @@ final class SchemaDownloads {
     for attempt in 1..<RepositoryLimits.schemaAttempts {
       guard response.status == 429 || response.status >= 500 else { break }
       let requested = response.headers.first(named: "retry-after").flatMap { UInt("\($0)") }
-      let delay: Duration =
-        requested.map { .seconds(min($0, UInt(RepositoryLimits.schemaRetrySeconds))) }
-        ?? .milliseconds(250 << attempt)
-      try await Task.sleep(for: delay)
+      let longest = Duration.seconds(RepositoryLimits.schemaRetrySeconds)
+      let usual = Backoff(from: .milliseconds(250), to: longest).delay(attempt)
+      try await Task.sleep(for: requested.map { min(.seconds($0), longest) } ?? usual)
       response = try await get(address)
     }
     return response
