@@ -163,6 +163,7 @@ let package = Package(
     systemLibrary("C/CKeelsonISAL", "libisal", package: "libisal-dev"),
     systemLibrary("C/CKeelsonZstd", "libzstd", package: "libzstd-dev"),
     systemLibrary("C/CKeelsonExpat", "expat", package: "libexpat1-dev"),
+    systemLibrary("C/CKeelsonLibarchive", package: "libarchive-dev"),
 
     // Base: utilities that every layer may use.
     module("Base/Primitives", ["CKeelsonChecksum", "CKeelsonSearch"]),
@@ -426,8 +427,8 @@ let package = Package(
     module(
       "Adapters/SnapshotInput",
       [
-        "Archive", "CKeelsonZlib", "CKeelsonZstd", "Descriptors", "EtcdReplay", "LinuxEnvironment",
-        "Member", "Primitives", "S3", "SnapshotFile", "Storage",
+        "Archive", "CKeelsonLibarchive", "CKeelsonZlib", "CKeelsonZstd", "Descriptors",
+        "EtcdReplay", "LinuxEnvironment", "Member", "Primitives", "S3", "SnapshotFile", "Storage",
       ]),
     module(
       "Adapters/Replication",

@@ -6,32 +6,16 @@ internal import KeelsonSnapshotFile
 /// Decompresses files in a bounded amount of memory. The formats' own checksums are verified.
 enum Decompression {
   private static let outputBytes = 1 << 18
-  /// zlib's window bits for raw DEFLATE, and for detecting a gzip or zlib header.
-  private static let rawWindow: Int32 = -15
+  /// zlib's window bits for detecting a gzip or zlib header.
   private static let detectingWindow: Int32 = 15 + 32
-
-  /// Ends a decompression whose start is all that is needed.
-  private struct HasEnough: Error {}
 
   /// Decompresses gzip or zlib.
   static func inflate(_ file: any RandomAccess) throws -> any RandomAccess {
-    try collect { try inflate(file, hasHeader: true, to: $0) }
+    try collect { try inflate(file, to: $0) }
   }
 
   static func zstd(_ file: any RandomAccess) throws -> any RandomAccess {
     try collect { try zstd(file, to: $0) }
-  }
-
-  /// Returns the first bytes of raw DEFLATE data.
-  static func start(ofDeflated file: any RandomAccess) throws -> Bytes {
-    var start = Bytes()
-    do {
-      try inflate(file, hasHeader: false) { part in
-        start += part.prefix(FileKind.prefixBytes)
-        if start.count >= FileKind.prefixBytes { throw HasEnough() }
-      }
-    } catch is HasEnough {}
-    return start
   }
 
   private static func collect(_ produce: ((Bytes) throws -> Void) throws -> Void) throws
@@ -52,16 +36,13 @@ enum Decompression {
     return try output.contents()
   }
 
-  /// - Parameter hasHeader: whether it is gzip or zlib, rather than the raw DEFLATE of a ZIP file.
-  static func inflate(_ file: any RandomAccess, hasHeader: Bool, to body: (Bytes) throws -> Void)
-    throws
-  {
+  private static func inflate(_ file: any RandomAccess, to body: (Bytes) throws -> Void) throws {
     // zlib remembers the address of its stream.
     let stream = UnsafeMutablePointer<z_stream>.allocate(capacity: 1)
     unsafe stream.initialize(to: z_stream())
     defer { unsafe stream.deallocate() }
     let started = unsafe inflateInit2_(
-      stream, hasHeader ? detectingWindow : rawWindow, ZLIB_VERSION,
+      stream, detectingWindow, ZLIB_VERSION,
       Int32(MemoryLayout<z_stream>.size))
     guard started == Z_OK else { throw SnapshotError.failed(detail: "no memory to decompress it") }
     defer { unsafe inflateEnd(stream) }

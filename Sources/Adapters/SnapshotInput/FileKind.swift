@@ -12,15 +12,16 @@ enum FileKind: Equatable {
   /// The number of bytes that decide.
   static let prefixBytes = 512
 
-  /// The magic number of a bbolt database follows the header of its first page.
+  /// The first that matches decides. A compressor may store the start of its input as it is, which
+  /// puts a later signature at any offset. So those of compressors come first.
   private static let signatures: [(offset: Int, bytes: Bytes, kind: FileKind)] = [
-    (16, [0xED, 0xDA, 0x0C, 0xED], .database),
-    (257, Bytes("ustar".utf8), .tar),
     (0, [0x1F, 0x8B], .gzip),
     (0, [0x28, 0xB5, 0x2F, 0xFD], .zstd),
     // pzstd starts with a skippable frame.
     (1, [0x2A, 0x4D, 0x18], .zstd),
     (0, Bytes("PK".utf8) + [3, 4], .zip),
+    // A tar file starts with a name, which may look like any of the following.
+    (257, Bytes("ustar".utf8), .tar),
     (0, [0xFD] + "7zXZ".utf8, .foreign("it is compressed with xz: unpack it with unxz")),
     (0, Bytes("BZh".utf8), .foreign("it is compressed with bzip2: unpack it with bunzip2")),
     (0, Bytes("age-encryption.org/".utf8), age),
@@ -42,6 +43,9 @@ enum FileKind: Equatable {
     ),
   ]
 
+  /// It follows the header of a bbolt database's first page, and counts only if nothing else fits.
+  private static let databaseMagic: Bytes = [0xED, 0xDA, 0x0C, 0xED]
+
   private static let age = foreign("it is encrypted with age: decrypt it with 'age --decrypt'")
   static let unknown = foreign("it is not a snapshot of etcd or Keelson, or its start is damaged")
 
@@ -51,8 +55,10 @@ enum FileKind: Equatable {
       self = known.kind
     } else if start.isEmpty {
       self = .foreign("it is empty")
+    } else if Self.isZlibHeader(start) {
+      self = .zlib
     } else {
-      self = Self.isZlibHeader(start) ? .zlib : Self.unknown
+      self = start.dropFirst(16).starts(with: Self.databaseMagic) ? .database : Self.unknown
     }
   }
 

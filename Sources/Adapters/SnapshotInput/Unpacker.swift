@@ -25,8 +25,7 @@ struct Unpacker {
         if let content = try? database(file) { return content }
         throw SnapshotError.failed(detail: advice)
       case let archive:
-        let members =
-          try archive == .zip ? ZipArchive.members(of: file) : TarArchive.members(of: file)
+        let members = try ArchiveMember.all(in: file, format: archive == .zip ? .zip : .tar)
         if let directory = try dataDirectory(among: members) { return .directory(directory) }
         file = try snapshot(among: members).open()
       }
@@ -48,7 +47,7 @@ struct Unpacker {
     var packed: [ArchiveMember] = []
     var advice: String?
     for member in members {
-      switch FileKind(try member.start()) {
+      switch member.kind {
       case .database: databases.append(member)
       case .foreign(let text) where members.count == 1: advice = text
       case .foreign: break
@@ -98,25 +97,6 @@ struct Unpacker {
       }
       return try EtcdDirectory(path: directory)
     }
-  }
-}
-
-/// A regular file in an archive.
-struct ArchiveMember {
-  /// The number of entries in an archive.
-  static let countMax = 10_000
-
-  let name: String
-  /// Returns the first bytes, without unpacking the rest.
-  let start: () throws -> Bytes
-  let open: () throws -> any RandomAccess
-}
-
-extension ArchiveMember {
-  /// Creates a member that is stored as it is.
-  init(name: String, stored: FilePart) {
-    let count = Int(min(stored.byteCount, Int64(FileKind.prefixBytes)))
-    self.init(name: name, start: { try stored.read(at: 0, count: count) }, open: { stored })
   }
 }
 

@@ -22,6 +22,8 @@ struct PackedInputTests {
     "gzip -k snapshot.db && tar czf packed notes snapshot.db.gz",
     zip("ZIP_DEFLATED", isLarge: false), zip("ZIP_STORED", isLarge: false),
     zip("ZIP_DEFLATED", isLarge: true),
+    "ln -s snapshot.db soft; ln snapshot.db hard; tar cf packed soft snapshot.db hard",
+    "cp snapshot.db BZh.db; tar cf packed BZh.db",
   ]
 
   private static func zip(_ method: String, isLarge: Bool) -> String {
@@ -33,6 +35,14 @@ struct PackedInputTests {
         archive.comment = b"a comment"
         archive.write("notes")
         archive.write("snapshot.db", "backup/snapshot")'
+    """
+  }
+
+  private static func manyEntries(_ count: Int, nameBytes: Int) -> String {
+    """
+    python3 -c 'import zipfile
+    with zipfile.ZipFile("packed", "w") as archive:
+        for n in range(\(count)): archive.writestr("n" * \(nameBytes) + str(n), "")'
     """
   }
 
@@ -88,6 +98,36 @@ struct PackedInputTests {
     }
   }
 
+  @Test("a packed file is not taken for what it stores uncompressed")
+  func storedVerbatim() throws {
+    let snapshot = try Self.pack("cp snapshot.db packed")
+    // Each packer's start, and then the database's magic number where a bare database has it.
+    for command in Self.packers.dropFirst(2) {
+      var start = try Self.pack(command)
+      let kind = FileKind(start)
+      start.replaceSubrange(16..<20, with: snapshot[16..<20])
+      #expect(FileKind(start) == kind, "\(command)")
+    }
+  }
+
+  @Test(
+    "names in other scripts are read, and no more than the files",
+    arguments: [
+      ("tar cf packed --format=pax säule", ArchiveCursor.Format.tar),
+      ("python3 -m zipfile -c packed säule", .zip),
+    ])
+  func names(command: String, format: ArchiveCursor.Format) throws {
+    let file = try Self.pack(
+      "export LC_ALL=C.UTF-8; mkdir säule; mv notes snapshot.db säule; " + command)
+    let members = try ArchiveMember.all(in: BytesAccess(file), format: format)
+    #expect(members.map(\.name).sorted() == ["säule/notes", "säule/snapshot.db"])
+
+    // A ZIP file is read again for a member that lies before the last one.
+    let sizes = try members.map { try $0.open().byteCount }
+    #expect(try members.reversed().map { try $0.open().byteCount } == sizes.reversed())
+    #expect(sizes.min() == 5)
+  }
+
   @Test(
     "names what a file is instead",
     arguments: [
@@ -103,6 +143,13 @@ struct PackedInputTests {
       ("gzip -c snapshot.db | gzip | gzip | gzip | gzip > packed", "packed more than 4 times"),
       ("gzip -c snapshot.db | head -c -5 > packed", "cut off"),
       ("head -c -5 snapshot.db > packed", "cut off"),
+      ("tar cb1 snapshot.db notes | head -c -2048 > packed", "cut off"),
+      ("tar cb1 notes snapshot.db | head -c -2048 > packed", "cut off"),
+      (zip("ZIP_STORED", isLarge: false) + "; truncate -s -40 packed", "cut off"),
+      (zip("ZIP_LZMA", isLarge: false), "unusual compression"),
+      ("truncate -s 1M hole; echo end >> hole; tar cSf packed hole snapshot.db", "sparse files"),
+      (manyEntries(10_001, nameBytes: 1), "more than 10000 entries"),
+      (manyEntries(300, nameBytes: 60_000), "MiB of headers"),
     ])
   func foreign(command: String, cause: String) throws {
     let file = try Self.pack(command)

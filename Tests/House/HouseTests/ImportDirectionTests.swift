@@ -57,7 +57,7 @@ struct ImportDirectionTests {
     "CKeelsonZlib": ["HTTPTransport", "SnapshotInput"], "CKeelsonISAL": ["HTTPServer"],
     "CKeelsonOpenSSL": ["SnapshotFile", "Identity", "Certificates", "Ciphers", "S3"],
     "CKeelsonZstd": ["Archive", "SnapshotInput"],
-    "CKeelsonSodium": ["Ciphers"],
+    "CKeelsonSodium": ["Ciphers"], "CKeelsonLibarchive": ["SnapshotInput"],
     "CKeelsonExpat": ["S3"], "CKeelsonYAML": ["Documents"],
     "CKeelsonChecksum": ["Primitives"],
     "CKeelsonPrefetch": ["KubernetesAPI"],
