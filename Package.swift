@@ -436,11 +436,12 @@ let package = Package(
         "Archive", "Authentication", "Encryption", "Environment", "KeelsonClient",
         "LinuxEnvironment", "Member", "Primitives",
       ]),
+    module("Adapters/ManifestFolders", ["Descriptors", "Documents", "Manifests", "Primitives"]),
     module(
       "Adapters/ManifestRepositories",
       [
         "APIMachinery", "Descriptors", "Documents", "FieldManager", "Kinds", "LinuxEnvironment",
-        "Manifests", "Primitives",
+        "ManifestFolders", "Manifests", "Primitives",
       ]),
     module(
       "Adapters/Recovery",
@@ -531,7 +532,7 @@ let package = Package(
         "Documents", "Encoding", "Encryption", "Environment", "FieldManager", "HTTPServer",
         "HTTPTransport", "Identity", "Kinds", "KubernetesAuthentication", "KubernetesCaches",
         "KubernetesMetrics", "KubernetesRuntime", "KubernetesWebhooks", "LinuxEnvironment", "MVCC",
-        "ManifestRepositories", "Manifests", "Member", "StoredObjects", "ObjectPrinting",
+        "ManifestFolders", "Manifests", "Member", "StoredObjects", "ObjectPrinting",
         "ObjectRecovery", "Primitives", "Proxy", "Recovery", "Registry", "ReplicaCore", "Requests",
         "Revocation",
         "Serialization", "SnapshotFile", "Telemetry", deque,
@@ -592,7 +593,7 @@ let package = Package(
         "MVCC", "ManifestRepositories", "Manifests", "Member", "StoredObjects", "ObjectPrinting",
         "ObjectSources", "PodBootstrap", "Primitives", "Recovery", "Registry", "ReplicaCore",
         "Replication", "Requests", "Revocation", "S3", "Serialization", "ServiceRecords",
-        "SnapshotFile",
+        "ManifestFolders", "SnapshotFile",
         "SnapshotInput", "SourceClients", "Storage", "StoreMigration", "TakeoverPreflight", "URLs",
         protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),

@@ -162,6 +162,22 @@ struct ImportDirectionTests {
     }
   }
 
+  @Test("the server knows nothing of Flux and Argo CD, not even through another module")
+  func serverClosure() throws {
+    let imports = Dictionary(grouping: try Self.imports.get(), by: \.module)
+    var reached: Set = ["keelson"]
+    var unvisited = ["keelson"]
+    while let module = unvisited.popLast() {
+      for each in imports[module] ?? [] {
+        #expect(each.imported != "ManifestRepositories", "\(each.file) imports it")
+        if reached.insert(each.imported).inserted {
+          unvisited.append(each.imported)
+        }
+      }
+    }
+    #expect(reached.isSuperset(of: ["KubernetesAPI", "ManifestFolders"]))
+  }
+
   @Test("each C library has one importer")
   func cLibraries() throws {
     for each in try Self.imports.get() {

@@ -2,6 +2,7 @@ internal import Glibc
 internal import KeelsonDescriptors
 internal import KeelsonDocuments
 internal import KeelsonKinds
+internal import KeelsonManifestFolders
 internal import KeelsonManifests
 internal import KeelsonPrimitives
 

@@ -1,5 +1,6 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
+internal import KeelsonManifestFolders
 internal import KeelsonManifests
 internal import KeelsonPrimitives
 

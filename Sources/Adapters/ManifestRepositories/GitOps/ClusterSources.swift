@@ -1,4 +1,5 @@
 internal import KeelsonDocuments
+internal import KeelsonManifestFolders
 internal import KeelsonPrimitives
 
 /// What the orders of a cluster refer to: repositories, artifacts, and the values of variables.

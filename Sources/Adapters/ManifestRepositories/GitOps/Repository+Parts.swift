@@ -1,4 +1,5 @@
 internal import KeelsonDocuments
+internal import KeelsonManifestFolders
 package import KeelsonManifests
 package import KeelsonPrimitives
 

@@ -1,4 +1,5 @@
 internal import KeelsonDocuments
+internal import KeelsonManifestFolders
 internal import KeelsonManifests
 internal import KeelsonPrimitives
 

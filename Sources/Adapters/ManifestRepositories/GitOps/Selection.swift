@@ -1,3 +1,4 @@
+internal import KeelsonManifestFolders
 internal import KeelsonPrimitives
 
 /// The part of the input that lies in one checkout. All paths are canonical.

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import KeelsonManifestFolders
 internal import KeelsonManifests
 internal import KeelsonPrimitives
 

@@ -3,6 +3,7 @@ internal import Glibc
 internal import KeelsonDescriptors
 internal import KeelsonDocuments
 internal import KeelsonLinuxEnvironment
+internal import KeelsonManifestFolders
 internal import KeelsonManifests
 internal import KeelsonPrimitives
 

@@ -4,6 +4,7 @@ internal import KeelsonDescriptors
 internal import KeelsonDocuments
 internal import KeelsonHTTPTransport
 internal import KeelsonLinuxEnvironment
+internal import KeelsonManifestFolders
 internal import KeelsonManifestRepositories
 internal import KeelsonManifests
 internal import KeelsonPrimitives

@@ -2,6 +2,7 @@ internal import Glibc
 internal import KeelsonAPIMachinery
 internal import KeelsonDescriptors
 internal import KeelsonDocuments
+internal import KeelsonManifestFolders
 internal import KeelsonManifestRepositories
 internal import KeelsonManifests
 internal import KeelsonPrimitives

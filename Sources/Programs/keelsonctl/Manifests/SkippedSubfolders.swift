@@ -1,3 +1,4 @@
+internal import KeelsonManifestFolders
 internal import KeelsonManifestRepositories
 internal import KeelsonManifests
 internal import KeelsonObjectPrinting

@@ -1,4 +1,5 @@
 internal import KeelsonDocuments
+internal import KeelsonManifestFolders
 internal import KeelsonManifestRepositories
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives

@@ -4,6 +4,7 @@ internal import KeelsonAccessReview
 internal import KeelsonAuthorization
 internal import KeelsonClient
 internal import KeelsonDocuments
+internal import KeelsonManifestFolders
 internal import KeelsonManifestRepositories
 internal import KeelsonPrimitives
 

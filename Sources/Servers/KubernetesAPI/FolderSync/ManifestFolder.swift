@@ -1,6 +1,6 @@
 internal import KeelsonCertificates
 internal import KeelsonDocuments
-internal import KeelsonManifestRepositories
+internal import KeelsonManifestFolders
 internal import KeelsonManifests
 package import KeelsonPrimitives
 

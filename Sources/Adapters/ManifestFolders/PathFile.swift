@@ -1,12 +1,11 @@
 internal import Glibc
-internal import KeelsonDescriptors
 package import KeelsonDocuments
 internal import KeelsonManifests
 package import KeelsonPrimitives
 
 /// A file that is opened each time it is read.
 package struct PathFile: ManifestFile {
-  private let path: String
+  package let path: String
 
   package init(path: String) { self.path = path }
 
@@ -16,9 +15,6 @@ package struct PathFile: ManifestFile {
     var status = stat()
     return unsafe stat(path, &status) == 0 ? Int(status.st_size) : nil
   }
-
-  /// The whole file; nil on failure, with the reason in `errno`.
-  var contents: Bytes? { Descriptor.contents(of: path, bytesMax: RepositoryLimits.renderedBytes) }
 
   package func open() throws(SourceError) -> any DocumentSource {
     let descriptor = unsafe Glibc.open(path, O_RDONLY | O_CLOEXEC)
@@ -57,14 +53,5 @@ extension SourceError {
   /// The error for the current `errno`.
   package static var lastError: SourceError {
     SourceError(unsafe ByteString(String(cString: strerror(errno)).lowercased()))
-  }
-}
-
-extension ManifestFile {
-  /// The documents that can be parsed, with the items of lists in place of these.
-  var objects: [SourceNode] {
-    var objects: [SourceNode] = []
-    forEachObject { objects.append($0) }
-    return objects
   }
 }

@@ -28,15 +28,15 @@ package struct ManifestSearch: Sendable {
   /// Shell patterns for the files and folders to skip.
   package var excluded: [String] = []
   /// Whether broken links and folders that cannot be read are skipped. Otherwise they are errors.
-  var skipsUnreadable = false
+  package var skipsUnreadable = false
   /// Whether the links to folders that are not followed are returned among the files.
-  var listsFolderLinks = false
-  var allowsNoFiles = false
-  var foldersMax = Int.max
+  package var listsFolderLinks = false
+  package var allowsNoFiles = false
+  package var foldersMax = Int.max
 
   private static let depthMax = 64
   private static let endings = [".yaml", ".yml", ".json"]
-  static let kustomizations = ["kustomization.yaml", "kustomization.yml", "Kustomization"]
+  package static let kustomizations = ["kustomization.yaml", "kustomization.yml", "Kustomization"]
 
   package init() {}
 
@@ -52,48 +52,9 @@ package struct ManifestSearch: Sendable {
     throw failure
   }
 
-  /// Returns the files of a folder that only a recursive search finds, unless this is one.
-  func files(inSubfoldersOf folder: String) -> [PathFile] {
-    if isRecursive { return [] }
-    var search = self
-    search.takesKustomizations = true
-    search.skipsUnreadable = true
-    let direct = Set(((try? search.files(in: folder)) ?? []).map(\.name))
-    search.isRecursive = true
-    return ((try? search.files(in: folder)) ?? []).filter { !direct.contains($0.name) }
-  }
-
-  /// Returns a file with Kubernetes objects that the search leaves out because it is not recursive.
-  /// - Parameter read: the files that are part of the input anyway.
-  package func firstManifest(inSubfoldersOf folders: [String], besides read: [ByteString])
-    -> PathFile?
-  {
-    let skipped = folders.filter(Paths.isFolder).flatMap(files(inSubfoldersOf:))
-    if skipped.isEmpty { return nil }
-    let known = Set(read.compactMap { Paths.canonical(String($0)) })
-    return skipped.first { file in
-      Paths.canonical(String(file.name)).map(known.contains) != true
-        && file.objects.contains { $0["apiVersion"] != nil && $0["kind"] != nil }
-    }
-  }
-
   /// Whether a pattern matches the last `depth` or fewer components of a path, or all of it.
   package func excludes(_ path: String, depth: Int = .max) -> Bool {
-    let parts = path.split(separator: "/")
-    let tails = parts.indices.suffix(depth).map { parts[$0...].joined(separator: "/") } + [path]
-    let withoutDots = path.hasPrefix("./") ? [parts.drop { $0 == "." }.joined(separator: "/")] : []
-
-    return excluded.contains { written in
-      var pattern = written.split(separator: "/").drop { $0 == "**" || $0 == "." }
-      if pattern.count > 1, pattern.last == "**" { pattern.removeLast() }
-      let text = (written.hasPrefix("/") ? "/" : "") + pattern.joined(separator: "/")
-      // Only a pattern that spells out the folder may match it, or `*/a` would exclude `./top/a`.
-      let spellsOutFolder = pattern.first?.contains(where: "*?[".contains) == false
-      let candidates = spellsOutFolder ? tails + withoutDots : tails
-      return candidates.contains {
-        unsafe fnmatch(text, $0, text.contains("**") ? 0 : FNM_PATHNAME) == 0
-      }
-    }
+    PathPatterns(excluded).matches(path, depth: depth)
   }
 
   private func list(
