@@ -29,7 +29,7 @@ package enum Output {
   }
 
   /// Replaces the current line of standard error, if that is a terminal.
-  package static func replaceLine(with text: String) {
+  static func replaceLine(with text: String) {
     guard isErrorTerminal else { return }
     _ = Descriptor.write(Bytes("\r\u{1b}[K".utf8) + escaped(Bytes(text.utf8)), to: STDERR_FILENO)
   }

@@ -8,9 +8,10 @@ package final class ProgressMeter {
   private var isShown = false
 
   /// - Parameter logsProgress: whether a line is printed every five seconds if standard error is not a terminal.
-  package init(logsProgress: Bool = false) {
+  /// - Parameter delay: how long a terminal shows nothing, so that a quick command stays quiet.
+  package init(logsProgress: Bool = false, after delay: Duration = .milliseconds(500)) {
     self.logsProgress = logsProgress
-    nextUpdate = .now + .milliseconds(isOnTerminal ? 500 : 5_000)
+    nextUpdate = .now + (isOnTerminal ? delay : .seconds(5))
   }
 
   package func show(_ bytes: Int64, of total: Int64) {

@@ -1,15 +1,11 @@
-internal import Glibc
 internal import KeelsonClient
 internal import KeelsonCommandRuntime
 internal import KeelsonPrimitives
 
-/// Reports a migration's progress on standard error: as one updating line on a terminal, otherwise every ten seconds.
+/// Reports a migration's progress on standard error.
 final class MigrationProgress {
-  private let isOnTerminal = isatty(STDERR_FILENO) == 1
-  private var interval: Duration { isOnTerminal ? .milliseconds(500) : .seconds(10) }
-  private var nextUpdate = ContinuousClock.now
+  private let meter = ProgressMeter(logsProgress: true)
   private var begin = ContinuousClock.now
-  private var isShown = false
   private var expectedKeys: Int64 = 0
   private var keys = 0
   private var bytes = 0
@@ -17,8 +13,7 @@ final class MigrationProgress {
 
   /// Prints a line that later progress updates do not overwrite.
   func log(_ line: String) {
-    if isShown { Output.writeError("\r\u{1B}[K") }
-    isShown = false
+    meter.clear()
     Output.writeError(line + "\n")
   }
 
@@ -26,26 +21,24 @@ final class MigrationProgress {
 
   func beginCopy() {
     (keys, bytes, begin) = (0, 0, .now)
-    nextUpdate = .now + interval
   }
 
   func copied(keys: Int, bytes: Int) {
     self.keys += keys
     self.bytes += bytes
-    show("\(self.keys) of about \(expectedKeys) keys, \(rates)")
+    meter.show("\(self.keys) of about \(expectedKeys) keys, \(rates)")
   }
 
   func endCopy(at revision: Revision) {
     log("copied \(keys) keys as of revision \(revision), \(rates)")
     (events, begin) = (0, .now)
-    nextUpdate = .now + interval
   }
 
   func count(events: Int) { self.events += events }
 
   func followed(to revision: Revision) {
     let rate = Double(events) / max(0.001, seconds)
-    show("at the source's revision \(revision); \(events) changes so far, \(Int(rate)) changes/s")
+    meter.show("at the source's revision \(revision); \(events) changes so far, \(Int(rate)) changes/s")
   }
 
   private var seconds: Double {
@@ -57,12 +50,5 @@ final class MigrationProgress {
     let seconds = max(0.001, seconds)
     return "\(Int(Double(keys) / seconds)) keys/s, "
       + "\(ByteCount.text(Int64(Double(bytes) / seconds)))/s"
-  }
-
-  private func show(_ line: String) {
-    guard ContinuousClock.now >= nextUpdate else { return }
-    nextUpdate = .now + interval
-    Output.writeError(isOnTerminal ? "\r\u{1B}[K" + line : line + "\n")
-    isShown = isOnTerminal
   }
 }

@@ -48,7 +48,6 @@ final class CheckLoad: Sendable {
   private let limit: Duration?
   private let begin = ContinuousClock.now
   private let sent = Atomic<Int>(0)
-  private let isOnTerminal = isatty(STDERR_FILENO) == 1
 
   /// Prepares `total` puts at a combined rate of `perSecond`, or at an unlimited rate if nil.
   /// - Parameter limit: the time after which no more puts are sent, even if `total` is not reached.
@@ -112,12 +111,12 @@ final class CheckLoad: Sendable {
   }
 
   private func showProgress() async {
-    guard isOnTerminal else { return }
+    let meter = ProgressMeter(after: .zero)
     while !Task.isCancelled {
       let done = min(total, sent.load(ordering: .relaxed))
-      Output.replaceLine(with: "\(done) of \(total) puts")
+      meter.show("\(done) of \(total) puts")
       try? await Task.sleep(for: .milliseconds(200))
     }
-    Output.replaceLine(with: "")
+    meter.clear()
   }
 }

@@ -18,10 +18,8 @@ final class ApplyReport {
   /// The total bytes to read, if known.
   private let totalBytes: Int?
   private let isOutputTerminal = isatty(STDOUT_FILENO) == 1
-  private let showsProgress = isatty(STDERR_FILENO) == 1
+  private let meter = ProgressMeter(after: .seconds(2))
   private let start = WallClock.seconds
-  private var lastProgress: Int64 = 0
-  private var isProgressShown = false
   private var objects = 0
   private var bytesRead = 0
   private var lines: [UInt8] = []
@@ -30,8 +28,6 @@ final class ApplyReport {
 
   /// The size of the output buffer. Output to a terminal is not buffered.
   private static let bufferBytes = 32 * 1024
-  /// Seconds before the progress bar appears.
-  private static let patience: Int64 = 2
 
   init(suffix: String = "", listsObjects: Bool = true, files: [any ManifestFile] = []) {
     (self.suffix, self.listsObjects) = (suffix, listsObjects)
@@ -75,15 +71,15 @@ final class ApplyReport {
     case .failed(let error):
       objects += 1
       flush()
-      hideProgress()
+      meter.clear()
       Output.writeError("\(error)\n")
     case .warned(let warning), .skipped(let warning):
       flush()
-      hideProgress()
+      meter.clear()
       Output.writeError("Warning: \(warning)\n")
     case .progressed(let bytes):
       bytesRead = bytes
-      showProgress()
+      meter.show(progress)
     }
   }
 
@@ -102,12 +98,12 @@ final class ApplyReport {
   }
 
   func finish() {
-    hideProgress()
+    meter.clear()
     flush()
   }
 
   private func line(_ text: String) {
-    if isOutputTerminal { hideProgress() }
+    if isOutputTerminal { meter.clear() }
     lines += text.utf8
     if isOutputTerminal || lines.count >= Self.bufferBytes { flush() }
   }
@@ -118,27 +114,15 @@ final class ApplyReport {
     lines.removeAll(keepingCapacity: true)
   }
 
-  private func showProgress() {
-    let now = WallClock.seconds
-    guard showsProgress, now - start >= Self.patience, now != lastProgress else { return }
-    lastProgress = now
-    isProgressShown = true
-    let rate = objects / Int(max(1, now - start))
-    var text = "\(objects) objects, \(rate) a second"
-    if let totalBytes, totalBytes > 0 {
-      let share = min(100, bytesRead * 100 / totalBytes)
-      let filled = share * 30 / 100
-      text =
-        "[" + String(repeating: "=", count: filled) + String(repeating: " ", count: 30 - filled)
-        + "] \(share) %  " + text
-    }
-    Output.replaceLine(with: text)
-  }
+  private var progress: String {
+    let rate = objects / Int(max(1, WallClock.seconds - start))
+    let text = "\(objects) objects, \(rate) a second"
+    guard let totalBytes, totalBytes > 0 else { return text }
 
-  private func hideProgress() {
-    guard isProgressShown else { return }
-    isProgressShown = false
-    Output.replaceLine(with: "")
+    let share = min(100, bytesRead * 100 / totalBytes)
+    let filled = share * 30 / 100
+    let bar = String(repeating: "=", count: filled) + String(repeating: " ", count: 30 - filled)
+    return "[\(bar)] \(share) %  \(text)"
   }
 }
 

@@ -64,9 +64,10 @@ struct WaitOptions: ParsableArguments {
           "Warning: the wait may have missed states: \(TerminalText.printable(gap))\n")
       }
     }
+    let meter = ProgressMeter(after: .zero)
     while true {
       let failed = await wait.poll()
-      Output.replaceLine(with: "")
+      meter.clear()
       guard let first = wait.pending.first else { break }
       let elapsed = start.duration(to: .now)
       let isHopeless = isUnmanaged && wait.needsControllerManager && elapsed > Self.patience
@@ -83,7 +84,7 @@ struct WaitOptions: ParsableArguments {
       // A line that wraps could not be cleared.
       let text =
         "\(total - wait.pending.count)/\(total) ready; \(Self.line(first.object, first.reason))"
-      Output.replaceLine(with: String(text.prefix(79)))
+      meter.show(String(text.prefix(79)))
       try await Task.sleep(for: Self.interval)
     }
 
