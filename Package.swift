@@ -550,7 +550,8 @@ let package = Package(
       "Programs/CommandRuntime",
       [
         "Descriptors", "Documents", "Environment", "KeelsonClient", "KubernetesConnection",
-        "LinuxEnvironment", "StoredObjects", "Primitives",
+        "LinuxEnvironment", "Manifests", "ObjectPrinting", "Primitives", "Serialization",
+        "StoredObjects",
       ], settings: unoptimized),
     program(
       "Programs/keelson",
@@ -583,19 +584,65 @@ let package = Package(
         "CommandRuntime", "Descriptors", "Documents", "Environment", "KeelsonClient",
         "KubernetesConnection", "LinuxEnvironment", "Primitives", "Storage",
       ], settings: unoptimized),
+    module(
+      "Programs/Diagnosis",
+      [
+        "Authorization", "CommandRuntime", "Documents", "Encryption", "KeelsonClient", "Kinds",
+        "KubernetesConnection", "MVCC", "ObjectPrinting", "Primitives", "SourceClients",
+        "StoredObjects",
+      ], settings: unoptimized),
+    module(
+      "Programs/ObjectQueries",
+      [
+        "APIMachinery", "AccessReview", "Authentication", "Authorization", "Certificates",
+        "CommandRuntime", "Descriptors", "Documents", "Encryption", "Environment", "Identity",
+        "KeelsonClient", "LinuxEnvironment", "ManifestFolders", "Manifests", "ObjectPrinting",
+        "ObjectSources", "Primitives", "Requests", "Serialization", "SourceClients", "Storage",
+        "StoredObjects",
+      ], settings: unoptimized),
+    module(
+      "Programs/Console",
+      [
+        "APIMachinery", "AccessReview", "Authorization", "CKeelsonConsole", "Certificates",
+        "CommandRuntime", "Documents", "Encryption", "HTTPServer", "HTTPTransport", "KeelsonClient",
+        "KubernetesConnection", "Manifests", "ObjectPrinting", "ObjectQueries", "Primitives",
+        "Replication", "Requests", "Serialization", "SourceClients", "URLs",
+      ], settings: unoptimized),
+    module(
+      "Programs/Credentials",
+      [
+        "APIMachinery", "AccessReview", "Archive", "Authentication", "Authorization",
+        "Certificates", "CommandRuntime", "Descriptors", "Diagnosis", "Documents", "Encryption",
+        "HTTPTransport", "Identity", "KeelsonClient", "KubernetesConnection", "Manifests",
+        "ObjectPrinting", "ObjectQueries", "ObjectSources", "Primitives", "Recovery", "Registry",
+        "Revocation", "Serialization", "SourceClients", "StoredObjects", "URLs",
+      ], settings: unoptimized),
+    module(
+      "Programs/ClusterSetup",
+      [
+        "APIMachinery", "Authentication", "Certificates", "Ciphers", "CommandRuntime",
+        "Credentials", "Descriptors", "Documents", "Environment", "Kinds", "KubernetesConnection",
+        "LinuxEnvironment", "Primitives", "Serialization", "SourceClients", "Storage", "URLs",
+      ], settings: unoptimized),
+    module(
+      "Programs/BackupTasks",
+      [
+        "Archive", "CommandRuntime", "Descriptors", "Documents", "Encryption", "Environment",
+        "LinuxEnvironment", "MVCC", "Member", "ObjectPrinting", "Primitives", "Revocation",
+        "Serialization", "SnapshotFile",
+      ], settings: unoptimized),
     program(
       "Programs/keelsonctl",
       [
-        "APIMachinery", "AccessReview", "Archive", "Authentication", "Authorization",
-        "CKeelsonConsole", "Certificates", "Ciphers", "CommandRuntime", "Descriptors", "Documents",
-        "Encryption", "Environment", "EtcdProtocol", "HTTPServer", "HTTPTransport",
-        "Identity", "Jobs", "KeelsonClient", "Kinds", "KubernetesConnection", "LinuxEnvironment",
-        "MVCC", "ManifestRepositories", "Manifests", "Member", "StoredObjects", "ObjectPrinting",
-        "ObjectSources", "PodBootstrap", "Primitives", "Recovery", "Registry", "ReplicaCore",
-        "Replication", "Requests", "Revocation", "S3", "Serialization", "ServiceRecords",
-        "ManifestFolders", "SnapshotFile",
-        "SnapshotInput", "SourceClients", "Storage", "StoreMigration", "TakeoverPreflight", "URLs",
-        protobuf,
+        "APIMachinery", "AccessReview", "Archive", "Authentication", "Authorization", "BackupTasks",
+        "Certificates", "ClusterSetup", "CommandRuntime", "Console", "Credentials", "Descriptors",
+        "Diagnosis", "Documents", "Encryption", "Environment", "EtcdProtocol", "HTTPTransport",
+        "Jobs", "KeelsonClient", "KubernetesConnection", "LinuxEnvironment", "MVCC",
+        "ManifestFolders", "ManifestRepositories", "Manifests", "Member", "ObjectPrinting",
+        "ObjectQueries", "ObjectSources", "PodBootstrap", "Primitives", "Recovery", "ReplicaCore",
+        "Replication", "Requests", "S3", "Serialization", "ServiceRecords", "SnapshotFile",
+        "SnapshotInput", "SourceClients", "StoreMigration", "StoredObjects", "TakeoverPreflight",
+        "URLs", protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], settings: unoptimized),
     program(
@@ -706,6 +753,16 @@ let package = Package(
         "Raft", "Registry", "ReplicaCore", "Requests", "Serialization", "StoredObjects",
         "Telemetry", protobuf,
       ], exclude: ["Golden"]),
+    tests(
+      "Programs/CommandLogic",
+      [
+        "APIMachinery", "Archive", "Authentication", "BackupTasks", "Certificates", "ClusterSetup",
+        "CommandRuntime", "Console", "Credentials", "Diagnosis", "Documents", "Encryption",
+        "Environment", "EtcdProtocol", "HTTPTransport", "KeelsonClient", "KubernetesConnection",
+        "Member", "ObjectQueries", "ObjectSources", "Primitives", "ProcessHarness", "Recovery",
+        "Replication", "Revocation", "Serialization", "SnapshotFile", "SourceClients",
+        "StoreMigration", "StoredObjects", protobuf,
+      ]),
     tests("Network/ServiceRecords", ["ServiceRecords"]),
     tests(
       "Programs/Keelson",

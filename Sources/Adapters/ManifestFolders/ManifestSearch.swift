@@ -2,7 +2,7 @@ internal import Glibc
 internal import KeelsonDescriptors
 internal import KeelsonDocuments
 internal import KeelsonManifests
-package import KeelsonPrimitives
+internal import KeelsonPrimitives
 
 /// Finds the manifest files in a folder. Hidden files and folders are skipped.
 package struct ManifestSearch: Sendable {
@@ -17,7 +17,7 @@ package struct ManifestSearch: Sendable {
       (message, isInputOutput) = ("\(path): \(SourceError.lastError.message)", true)
     }
 
-    init(_ message: String) { self.message = message }
+    package init(_ message: String) { self.message = message }
   }
 
   package var isRecursive = false

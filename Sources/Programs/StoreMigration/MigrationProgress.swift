@@ -38,7 +38,8 @@ final class MigrationProgress {
 
   func followed(to revision: Revision) {
     let rate = Double(events) / max(0.001, seconds)
-    meter.show("at the source's revision \(revision); \(events) changes so far, \(Int(rate)) changes/s")
+    meter.show(
+      "at the source's revision \(revision); \(events) changes so far, \(Int(rate)) changes/s")
   }
 
   private var seconds: Double {

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import KeelsonBackupTasks
 internal import KeelsonLinuxEnvironment
 internal import Synchronization
 
@@ -107,7 +108,7 @@ enum MemberSettings {
   }
 
   private static func dataDirectory(in settings: [String: String]) -> String {
-    setting("DATA_DIR", in: settings) ?? ClusterPlan.serviceData
+    setting("DATA_DIR", in: settings) ?? ServiceUnit.dataDirectory
   }
 
   private static let files: [(path: String, variables: [String: String]?)] =

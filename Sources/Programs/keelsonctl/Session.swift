@@ -1,5 +1,6 @@
 internal import Glibc
 internal import KeelsonClient
+internal import KeelsonDiagnosis
 internal import KeelsonLinuxEnvironment
 
 /// The settings, client and output format of a command.

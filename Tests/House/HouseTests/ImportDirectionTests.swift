@@ -63,7 +63,7 @@ struct ImportDirectionTests {
     "CKeelsonPrefetch": ["KubernetesAPI"],
     "CKeelsonFutex": ["Member"], "CKeelsonCrypt": ["Identity"],
     "CKeelsonResolver": ["ServiceRecords"],
-    "CKeelsonWebPage": ["EtcdAPI"], "CKeelsonConsole": ["keelsonctl"],
+    "CKeelsonWebPage": ["EtcdAPI"], "CKeelsonConsole": ["Console"],
     "CKeelsonBuildCommit": ["keelson"],
   ]
 

@@ -1,5 +1,5 @@
 package import KeelsonDocuments
-internal import KeelsonManifestFolders
+package import KeelsonManifestFolders
 package import KeelsonManifests
 package import KeelsonPrimitives
 

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonArchive
+internal import KeelsonBackupTasks
 internal import KeelsonClient
 internal import KeelsonEnvironment
 internal import KeelsonJobs
@@ -216,6 +217,4 @@ extension Archive {
     archive.cache = DownloadCache(directory: Subprocess.environment["TMPDIR"] ?? "/tmp")
     return archive
   }
-
-  func warnOfClock() { if let clockWarning { Output.writeError("warning: \(clockWarning)\n") } }
 }

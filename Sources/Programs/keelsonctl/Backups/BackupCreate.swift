@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonArchive
+internal import KeelsonBackupTasks
 internal import KeelsonClient
 internal import KeelsonDescriptors
 internal import KeelsonEnvironment

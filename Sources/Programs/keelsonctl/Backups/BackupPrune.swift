@@ -1,8 +1,7 @@
 internal import ArgumentParser
 internal import KeelsonArchive
-internal import KeelsonEnvironment
+internal import KeelsonBackupTasks
 internal import KeelsonJobs
-internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
 
 struct BackupPrune: AsyncParsableCommand {
@@ -53,67 +52,18 @@ struct BackupPrune: AsyncParsableCommand {
       throw Failure.badArguments("backup prune needs one of --backup-retention, --backup and --all")
     }
     if all, archive.timeline == nil { throw Failure.badArguments("--all needs --timeline") }
-    let opened = try archive.open()
-    let catalogs = try opened.catalogs(only: archive.timelineID()).filter {
-      backup == nil || $0.backupObjects["\(backup ?? "").json"] != nil
-    }
-    guard let catalog = catalogs.first else {
-      throw Failure(.error, "there is no full backup \(backup ?? "")")
-    }
-    guard catalogs.count == 1 else {
-      throw Failure(
-        .error,
-        "there are several timelines; choose one with --timeline:" + Archive.describe(catalogs))
-    }
-    var plan = PrunePlan(everythingIn: catalog)
-    if let policy {
-      if let warning = opened.clockWarning {
-        throw Failure(.error, "nothing was deleted, because \(warning)")
-      }
-      if catalog.drills.last?.hasPassed == false || catalog.marks.contains(.shared) {
-        let reason =
-          catalog.marks.contains(.shared)
-          ? "two stores have written this timeline" : "the last restore drill failed"
-        throw Failure(
-          .error, "nothing was deleted, because \(reason); --backup and --all still delete")
-      }
-      plan = PrunePlan(catalog, policies: ["": policy], fallback: "", isGradual: false)
-    } else if let backup {
-      if let named = catalog.backups.first(where: { $0.id == backup }), !catalog.canSpare(named) {
-        throw Failure(
-          .error,
-          "the newest state cannot be restored without \(named.id): create another backup first, or delete the timeline with --all"
-        )
-      }
-      plan = PrunePlan(backup: backup, in: catalog)
-      if plan.backups.contains(where: catalog.isOnlyBase) {
-        Output.writeError(
-          "warning: the changes up to the next full backup cannot be restored without \(backup)\n")
-      }
-    }
-    for id in plan.backupIDs {
+
+    let scope: BackupPruning.Scope =
+      if let policy { .expired(policy) } else if let backup { .backup(backup) } else { .everything }
+    let pruning = try BackupPruning(scope, in: archive.open(), timeline: archive.timelineID())
+    for id in pruning.plan.backupIDs {
       Output.write(styled: Palette.standardOutput.change("- \(id)") + "\n")
     }
-    let summary =
-      "\(counted(plan.backupIDs.count, "full backup")) and \(counted(plan.segments.count, "segment")), \(ByteCount.text(plan.byteCount))"
-    if dryRun { return Output.write("would delete \(summary)\n") }
-    if !yes, policy == nil || !plan.backupIDs.isEmpty || plan.byteCount > 0 {
-      try Confirmation.ask("Delete \(summary)?")
+    if dryRun { return Output.write("would delete \(pruning.summary)\n") }
+    if !yes, policy == nil || !pruning.plan.backupIDs.isEmpty || pruning.plan.byteCount > 0 {
+      try Confirmation.ask("Delete \(pruning.summary)?")
     }
-    try opened.delete(plan)
-    if policy != nil {
-      try opened.deleteAbandoned(
-        in: catalog, now: LinuxClock().wallTime())
-    }
-    let rest = try opened.catalog(of: catalog.timeline, previous: catalog)
-    guard plan.backupIDs.allSatisfy({ rest.backupObjects[$0 + ".data"] == nil }),
-      Set(rest.segments).isDisjoint(with: plan.segments)
-    else {
-      throw Failure(
-        .error, "\(opened.target) accepted the deletions, but still lists some of the objects")
-    }
-    Output.write("deleted \(summary)\n")
-    if let warning = opened.versioningWarning { Output.writeError("warning: \(warning)\n") }
+    try pruning.run()
   }
 
   private func policy() throws(Failure) -> RetentionPolicy? {

@@ -1,4 +1,3 @@
-internal import Glibc
 internal import KeelsonClient
 internal import KeelsonPrimitives
 internal import Synchronization

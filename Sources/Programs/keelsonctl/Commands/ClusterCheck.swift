@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import KeelsonDiagnosis
 internal import KeelsonEncryption
 
 struct ClusterCheck: AsyncParsableCommand {
@@ -38,25 +39,13 @@ struct ClusterCheck: AsyncParsableCommand {
       throw Failure.badArguments("--metrics-urls needs one URL for each voter")
     }
     var inspection = ClusterInspection(
-      settings: try Settings(global, environment: Session.environment),
-      keys: try encryption.keys(), voterCount: voters, metricsURLs: urls)
-
-    let deadline = ContinuousClock.now + wait
-    let first = wait > .zero ? await inspection.run(until: deadline) : await inspection.run()
-    guard var findings = first else {
+      try Settings(global, environment: Session.environment), keys: try encryption.keys(),
+      voterCount: voters, metricsURLs: urls, expectsBackups: ArchiveOptions.configuredTarget != nil)
+    guard let findings = try await inspection.findings(within: wait) else {
       throw Failure(.error, "the checks did not end within --timeout \(timeout)")
     }
-    var awaited: String?
-    while let failed = findings.first(where: \.hasFailed), ContinuousClock.now < deadline {
-      if failed.subject != awaited {
-        Output.writeError("waiting for \(failed.subject): \(failed.text)\n")
-      }
-      awaited = failed.subject
-      try await Task.sleep(for: .milliseconds(500))
-      findings = await inspection.run(until: deadline) ?? findings
-    }
 
-    Output.write(findings.map { "\($0.outcome.rawValue) \($0.subject): \($0.text)\n" }.joined())
+    Output.write(findings.map(\.line).joined())
     if findings.contains(where: \.hasFailed) {
       throw Failure(.error, "the cluster is not whole; the members' logs have the details")
     }

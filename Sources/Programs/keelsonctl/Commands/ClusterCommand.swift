@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import KeelsonClusterSetup
 
 struct ClusterCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -65,8 +66,13 @@ struct ClusterBootstrap: AsyncParsableCommand {
   var words: [String] = []
 
   func run() async throws {
-    let plan = try ClusterPlan(words: words, self)
-    Output.write(try plan.write())
+    var options = ClusterPlan.Options(folder: dir)
+    options.install = install
+    options.dataDirectory = dataDir
+    options.token = initialClusterToken
+    options.days = days
+    options.encrypts = encrypt
+    Output.write(try ClusterPlan(words: words, options).write())
   }
 }
 

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import KeelsonBackupTasks
 internal import KeelsonClient
 internal import KeelsonDescriptors
 internal import KeelsonEtcdProtocol

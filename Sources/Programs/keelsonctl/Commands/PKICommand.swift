@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonCertificates
+internal import KeelsonCredentials
 internal import KeelsonPrimitives
 
 struct PKICommand: AsyncParsableCommand {
@@ -31,22 +32,6 @@ struct PKIOptions: ParsableArguments {
 
   @Option(valueName: "name", help: "The subject's organization.")
   var organization = ""
-}
-
-enum CertificateDays {
-  /// Validates `--days`, and converts it to seconds.
-  static func seconds(_ days: Int) throws(Failure) -> Int64 {
-    guard (1...36_500).contains(days) else {
-      throw .badArguments("--days is \(days); a number from 1 to 36500 is expected")
-    }
-    return Int64(days) * 86_400
-  }
-
-  /// Returns the default validity: a year, or the CA's remaining validity if that is shorter.
-  /// - Parameter authority: the CA's certificate, PEM.
-  static func usualSeconds(by authority: Bytes) throws(CertificateError) -> Int64 {
-    min(365 * 86_400, try CertificateIssuer.secondsLeft(of: authority))
-  }
 }
 
 struct PKIAuthority: AsyncParsableCommand {
@@ -162,33 +147,5 @@ struct PKIIssueOptions: ParsableArguments {
       alternativeNames: hosts + names, usage: usage,
       validSeconds: validSeconds)
     try files.write(try CertificateIssuer.issue(description, by: authority))
-  }
-}
-
-/// The files `NAME.crt` and `NAME.key` in a directory.
-struct CertificateFiles {
-  var directory: String
-  var name: String
-
-  private var certificatePath: String { "\(directory)/\(name).crt" }
-  private var keyPath: String { "\(directory)/\(name).key" }
-
-  /// Returns whether a name is a plain file name, which cannot escape the directory.
-  static func isName(_ name: String) -> Bool {
-    !name.isEmpty && !name.contains("/") && !name.contains("\0") && name != "." && name != ".."
-  }
-
-  /// Writes both files and prints their paths. Neither may exist yet.
-  func write(_ made: CertifiedKey) throws(Failure) {
-    do throws(CertificateError) {
-      try CertificateDirectory(directory).write(made, "\(name).crt", "\(name).key")
-    } catch { throw Failure(.inputOutput, "\(error)") }
-    Output.write("\(certificatePath)\n\(keyPath)\n")
-  }
-
-  func read() throws(Failure) -> CertifiedKey {
-    do throws(CertificateError) {
-      return try CertificateDirectory(directory).read("\(name).crt", "\(name).key")
-    } catch { throw Failure(.inputOutput, "\(error)") }
   }
 }

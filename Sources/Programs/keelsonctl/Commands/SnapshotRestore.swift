@@ -1,6 +1,6 @@
 internal import ArgumentParser
+internal import KeelsonBackupTasks
 internal import KeelsonMember
-internal import KeelsonPrimitives
 internal import KeelsonSnapshotFile
 internal import KeelsonSnapshotInput
 
@@ -54,52 +54,12 @@ struct SnapshotRestore: AsyncParsableCommand {
 
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
-  func run() async throws { try member.markingFailure(restore) }
-
-  private func restore() throws {
-    try words.require(count: 1, or: "snapshot restore requires exactly one argument")
-    var options = try member.restoreOptions()
-    let directory = member.directory
-    let result: RestoreResult
-    let saved: RestoredMembership.Saved
-    do {
-      let meter = ProgressMeter()
-      let source = Self.showingProgress(of: try source(), on: meter)
-      let voters = SavedVoters(ofSnapshot: source.members)
-      saved = .init(
-        voters: voters?.list, ids: Set(source.members.map(\.id)), voterIDs: voters?.idsByURLs ?? [:]
-      )
-      try member.chooseMembers(&options, saved)
-      result = try member.create(options, keys: member.keys()) { check in
-        defer { meter.clear() }
-        return try DataDirectory.create(
-          at: directory, from: check.inspecting(source), options: options)
-      }
-    } catch let error as SnapshotError {
-      throw Failure(.error, "\(words[0]): \(error)")
+  func run() async throws {
+    let restored = member.restored
+    try restored.markingFailure {
+      try words.require(count: 1, or: "snapshot restore requires exactly one argument")
+      try restored.restore(fromSnapshot: source, named: words[0])
     }
-    let replayed =
-      result.replayed == 0 ? "" : " and \(result.replayed) entries of the log behind them"
-    Output.write(
-      "restored \(result.records) records\(replayed) at revision \(result.revision) to"
-        + " \(directory), "
-        + "member \(result.member) of cluster \(result.cluster)\n")
-    member.printAdvice(options, saved)
-  }
-
-  private static func showingProgress(of source: RestoreSource, on meter: ProgressMeter)
-    -> RestoreSource
-  {
-    var shown = source
-    shown.forEachRecord = { body in
-      var count = 0
-      try source.forEachRecord { record in
-        count += 1
-        meter.show("restoring record \(count)")
-        return try body(record)
-      }
-    }
-    return shown
   }
 
   private func source() throws -> RestoreSource {

@@ -1,8 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonAuthentication
-internal import KeelsonDocuments
-internal import KeelsonHTTPServer
-internal import KeelsonHTTPTransport
+internal import KeelsonConsole
 internal import KeelsonKubernetesConnection
 internal import KeelsonPrimitives
 
@@ -10,7 +8,7 @@ struct UI: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "ui",
     abstract: "Serves a read-only web console for changes, objects, access, backups and keys.",
-    usage: "keelsonctl kube ui [options]",
+    usage: "\(Invocation.kube) ui [options]",
     discussion: """
       The console listens on 127.0.0.1, and has the rights of the kubeconfig's user. Without \
       --kubeconfig, it takes the files in KUBECONFIG, or ~/.kube/config. Keep the printed URL \
@@ -20,7 +18,7 @@ struct UI: AsyncParsableCommand {
       then shows objects only with --kubeconfig or --context.
       """,
     examples: [
-      "keelsonctl kube ui --kubeconfig data/kube/admin.kubeconfig"
+      "\(Invocation.kube) ui --kubeconfig data/kube/admin.kubeconfig"
     ])
 
   @Option(valueName: "number", help: "The port, or 0 for any free one.")
@@ -35,17 +33,7 @@ struct UI: AsyncParsableCommand {
     let sources = try await ConsoleSources(keys: openKeys(), objects: openObjects())
 
     let token = StoredCA.makeToken { SystemRandomNumberGenerator.number }
-    var configuration = ServerConfiguration()
-    configuration.http = ConsoleHandler(sources, token: String(token))
-    let (server, signals) = (HTTPServer(), TerminationSignals())
-    do throws(TransportError) {
-      let address = try await server.bind(
-        to: .tcp(host: "127.0.0.1", port: Int(port)), configuration: configuration)
-      Output.write("http://\(address)/#token=\(token)\n")
-    } catch { throw Failure(.error, "\(error); choose another port with --port") }
-    Output.writeError("Open this URL in a browser. Press Ctrl-C to stop.\n")
-    await signals.wait()
-    await server.shutdown(graceSeconds: 0)
+    try await sources.serve(on: port, token: String(token))
   }
 
   /// Only a flag selects the etcd API. The default endpoint, or that of a variable, may belong to
@@ -56,7 +44,10 @@ struct UI: AsyncParsableCommand {
       throw Failure.badArguments("--user and --cert are for browsing keys, which needs --endpoints")
     }
 
-    let keys = KeyBrowser(try Session(global))
+    let session = try Session(global)
+    let keys = KeyBrowser(
+      session.client, endpoints: session.settings.endpoints,
+      timeout: session.settings.commandTimeout)
     try await keys.checkLogin()
     return keys
   }
@@ -65,14 +56,9 @@ struct UI: AsyncParsableCommand {
     if namesEtcd, kube.kubeconfig == nil, kube.context == nil { return nil }
 
     let client = try connect()
-    let commands = try CommandContext(client.origin, overrides: Plugin.flags?.selection)
-    let api = ConsoleAPI(client: client, commands: commands)
-    // This also runs a credential plugin while the user still looks at the terminal.
-    let (status, response) = try await api.session()
-    guard status < 300 else {
-      throw Failure(
-        .error, "\(api.client.server): \(response.string("message")) (status \(status))")
-    }
+    let commands = CommandContext(client.origin, overrides: Plugin.flags?.selection)
+    let api = ConsoleAPI(client, commands: commands)
+    try await api.checkLogin()
     return api
   }
 

@@ -100,17 +100,6 @@ struct Apply: AsyncParsableCommand {
   }
 }
 
-extension ImportSummary {
-  func checkAtomic() throws(Failure) {
-    if failed == 0 { return }
-    throw Failure(.error, "nothing was written, because \(counted(failed, "object")) failed")
-  }
-}
-
-enum WallClock {
-  static var seconds: Int64 { LinuxClock().wallTime().seconds }
-}
-
 extension SystemRandomNumberGenerator {
   static var number: UInt64 {
     var generator = SystemRandomNumberGenerator()

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import KeelsonDocuments
 internal import KeelsonManifests
 internal import KeelsonObjectPrinting
+internal import KeelsonObjectQueries
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonStoredObjects

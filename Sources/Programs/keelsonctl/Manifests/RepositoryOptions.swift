@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Glibc
 internal import KeelsonDocuments
+internal import KeelsonManifestFolders
 internal import KeelsonManifestRepositories
 internal import KeelsonManifests
 internal import KeelsonPrimitives

@@ -20,14 +20,3 @@ struct Kube: AsyncParsableCommand {
     ],
     groupedSubcommands: ObjectCommands.groups)
 }
-
-/// Runs `body`, and converts a `StoreFailure` to a `Failure`.
-func mappingFailure<Result>(
-  _ body: () async throws(StoreFailure) -> Result
-) async throws(Failure) -> Result {
-  do throws(StoreFailure) {
-    return try await body()
-  } catch {
-    throw Failure(.error, error.message)
-  }
-}

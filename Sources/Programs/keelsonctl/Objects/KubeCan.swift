@@ -3,6 +3,7 @@ internal import KeelsonAPIMachinery
 internal import KeelsonAccessReview
 internal import KeelsonAuthorization
 internal import KeelsonObjectPrinting
+internal import KeelsonObjectQueries
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 

@@ -1,16 +1,17 @@
-internal import KeelsonArchive
-internal import KeelsonEnvironment
-internal import KeelsonSourceClients
 internal import ArgumentParser
 internal import KeelsonAPIMachinery
+internal import KeelsonArchive
 internal import KeelsonAuthorization
 internal import KeelsonClient
 internal import KeelsonDocuments
+internal import KeelsonEnvironment
 internal import KeelsonKubernetesConnection
 internal import KeelsonObjectPrinting
+internal import KeelsonObjectQueries
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
+internal import KeelsonSourceClients
 internal import KeelsonStoredObjects
 
 struct KubeHistory: AsyncParsableCommand {

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import KeelsonAPIMachinery
 internal import KeelsonObjectPrinting
+internal import KeelsonObjectQueries
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 

@@ -1,11 +1,9 @@
 internal import ArgumentParser
 internal import KeelsonClient
+internal import KeelsonCredentials
 internal import KeelsonHTTPTransport
 internal import KeelsonPrimitives
-internal import KeelsonRegistry
-internal import KeelsonSerialization
 internal import KeelsonSourceClients
-internal import KeelsonStoredObjects
 
 struct KubeRotateCA: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -49,8 +47,9 @@ struct KubeRotateCA: AsyncParsableCommand {
     try words.require(count: 0, or: "kube rotate-ca command takes no arguments")
     if finish, restart { throw Failure.badArguments("--finish and --restart exclude each other") }
     let session = try await Session.ofObjects(global)
-    let cluster = ClusterSession(
-      session: session, store: try encryption.store(session.client), isForced: force)
+    let cluster = RotatedMembers(
+      MemberPoll(session.client, session.settings), store: try encryption.store(session.client),
+      isForced: force)
     let outcome = try await Rotation(
       of: cluster, to: finish ? .retirement(checksPods: !ignorePods) : .overlap(restarts: restart),
       now: WallClock.seconds
@@ -82,56 +81,4 @@ struct KubeRotateCA: AsyncParsableCommand {
     Then run 'keelsonctl kube rotate-ca --finish'.
 
     """
-}
-
-/// The cluster that a command line names.
-private struct ClusterSession: RotatedCluster {
-  let session: Session
-  let store: KeelsonStore
-  /// Whether to go on if a member does not confirm a step.
-  let isForced: Bool
-
-  /// The wait for members that do not report their CA. They poll it every second.
-  private static let settleSeconds = 2
-
-  func content<Content>(at key: Bytes, _ read: (Bytes) -> Content?) async throws -> (
-    value: Content, revision: Revision
-  )? {
-    try await store.content(at: key, read)
-  }
-
-  func forEach(below prefix: Bytes, _ body: (StoredRecord) -> Void) async throws {
-    _ = try await mappingFailure { () async throws(StoreFailure) in
-      try await store.forEach(below: prefix, body)
-    }
-  }
-
-  func replace(_ key: Bytes, changedAt revision: Revision, with value: Bytes) async throws -> Bool {
-    var change = RecordTransaction(key, changedAt: revision, value: value)
-    change.isEssential = true
-    let outcome = try await mappingFailure { () async throws(StoreFailure) in
-      try await store.commit(change)
-    }
-    return if case .written = outcome { true } else { false }
-  }
-
-  func confirm(_ revision: Revision) async throws -> [String] {
-    let members = try await session.credentials {
-      $0.revision >= revision
-        && (!$0.servesKubernetes || $0.caRevision ?? .max >= revision.rawValue)
-    }
-    let silent = members.filter { $0.credentials == nil }.map(\.name)
-    if !silent.isEmpty {
-      let message =
-        "the last step is stored, but not confirmed by \(silent.joined(separator: ", ")). A member applies it when it has caught up"
-      guard isForced else {
-        throw Failure(
-          .error, message + ". If steps remain, run the command again then, or add --force")
-      }
-      Output.writeError("warning: \(message)\n")
-    }
-    let unconfirmed = members.filter { $0.credentials?.caRevision == nil }.map(\.name)
-    if !unconfirmed.isEmpty { try await Task.sleep(for: .seconds(Self.settleSeconds)) }
-    return unconfirmed
-  }
 }

@@ -7,7 +7,7 @@ enum OutputFormat: String, CaseIterable {
 }
 
 /// The effective settings from the flags and the environment.
-struct Settings {
+struct Settings: ClusterConnector {
   var endpoints: [String]
   var format: OutputFormat
   var isHexadecimal: Bool

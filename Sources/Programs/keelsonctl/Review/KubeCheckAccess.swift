@@ -4,6 +4,7 @@ internal import KeelsonDescriptors
 internal import KeelsonDocuments
 internal import KeelsonManifestRepositories
 internal import KeelsonManifests
+internal import KeelsonObjectQueries
 internal import KeelsonPrimitives
 
 struct KubeCheckAccess: AsyncParsableCommand {

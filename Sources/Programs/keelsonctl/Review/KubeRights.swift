@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import KeelsonAccessReview
 internal import KeelsonAuthorization
+internal import KeelsonObjectQueries
 internal import KeelsonPrimitives
 
 struct KubeRights: AsyncParsableCommand {

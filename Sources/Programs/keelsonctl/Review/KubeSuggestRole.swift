@@ -6,6 +6,7 @@ internal import KeelsonClient
 internal import KeelsonDocuments
 internal import KeelsonManifestFolders
 internal import KeelsonManifestRepositories
+internal import KeelsonObjectQueries
 internal import KeelsonPrimitives
 
 struct KubeSuggestRole: AsyncParsableCommand {

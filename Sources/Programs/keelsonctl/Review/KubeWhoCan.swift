@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import KeelsonObjectQueries
 
 struct KubeWhoCan: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -3,6 +3,7 @@ internal import KeelsonAPIMachinery
 internal import KeelsonAccessReview
 internal import KeelsonDocuments
 internal import KeelsonObjectPrinting
+internal import KeelsonObjectQueries
 internal import KeelsonPrimitives
 
 /// The flags that all commands of the access review have.

@@ -6,6 +6,7 @@ internal import KeelsonDocuments
 internal import KeelsonEncryption
 internal import KeelsonKubernetesConnection
 internal import KeelsonMVCC
+internal import KeelsonObjectQueries
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonReplicaCore
