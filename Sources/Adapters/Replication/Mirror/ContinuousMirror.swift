@@ -99,7 +99,7 @@ package struct ContinuousMirror: Sendable {
   }
 
   private static let sourceIsCopy = MirrorRefusal(
-    "the source is a mirror's copy: --endpoints names the source, and the argument the copy."
+    "the source is a mirror's copy: --source-endpoints must name the etcd."
       + " If it was restored from a snapshot of the copy,"
       + " run `del --prefix /keelson/kubernetes/mirror/` on it"
   )
