@@ -14,6 +14,7 @@ struct PackedInputTests {
     "gzip -c snapshot.db > packed",
     "(head -c 9000 snapshot.db | gzip; tail -c +9001 snapshot.db | gzip) > packed",
     "zstd -qc snapshot.db > packed",
+    "cat snapshot.db | zstd -q --fast > packed",
     "python3 -c 'import sys, zlib; sys.stdout.buffer.write(zlib.compress(sys.stdin.buffer.read()))'"
       + " < snapshot.db > packed",
     "tar cf packed notes snapshot.db",
@@ -143,8 +144,8 @@ struct PackedInputTests {
       ("gzip -c snapshot.db | gzip | gzip | gzip | gzip > packed", "packed more than 4 times"),
       ("gzip -c snapshot.db | head -c -5 > packed", "cut off"),
       ("head -c -5 snapshot.db > packed", "cut off"),
-      ("tar cb1 snapshot.db notes | head -c -2048 > packed", "cut off"),
-      ("tar cb1 notes snapshot.db | head -c -2048 > packed", "cut off"),
+      ("tar -c -b 1 snapshot.db notes | head -c -2048 > packed", "cut off"),
+      ("tar -c -b 1 notes snapshot.db | head -c -2048 > packed", "cut off"),
       (zip("ZIP_STORED", isLarge: false) + "; truncate -s -40 packed", "cut off"),
       (zip("ZIP_LZMA", isLarge: false), "unusual compression"),
       ("truncate -s 1M hole; echo end >> hole; tar cSf packed hole snapshot.db", "sparse files"),

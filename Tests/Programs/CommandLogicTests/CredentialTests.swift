@@ -212,7 +212,10 @@ struct UserRoleTests {
         "rules: [{apiGroups: [''], resources: [pods], verbs: [\(verb)]}]")
     }
     try history.put("rolebindings/safe/ann-reader", "RoleBinding", "roleRef: {name: deployer}")
-    if hasNodes { try history.put("minions/n1", "Node") }
+    if hasNodes {
+      try history.put(
+        "minions/n1", "Node", "metadata: {labels: {node-role.kubernetes.io/control-plane: ''}}")
+    }
 
     var creation = UserCreation(UserRequest(name: "ann", groups: [], seconds: nil))
     creation.namespace = namespace
