@@ -93,9 +93,12 @@ package struct PodSettings: Sendable {
     if let snapshot = values["snapshot"] {
       words = ["snapshot", "restore", String(snapshot)]
     } else if values["target"] != nil {
-      let names: [Substring] = ["target", "to-revision", "to-time", "timeline", "key-file"]
+      let flags: KeyValuePairs<Substring, String> = [
+        "target": "backup-target", "to-revision": "revision", "to-time": "at",
+        "timeline": "timeline", "key-file": "backup-key-file",
+      ]
       words = ["backup", "restore"]
-      words += names.compactMap { name in values[name].map { "--\(name)=\($0)" } }
+      words += flags.compactMap { setting, flag in values[setting].map { "--\(flag)=\($0)" } }
     } else {
       return nil
     }
