@@ -549,7 +549,8 @@ let package = Package(
     module(
       "Programs/CommandRuntime",
       [
-        "Descriptors", "Documents", "Environment", "KeelsonClient", "KubernetesConnection",
+        "APIMachinery", "Descriptors", "Documents", "Environment", "KeelsonClient",
+        "KubernetesConnection",
         "LinuxEnvironment", "Manifests", "ObjectPrinting", "Primitives", "Serialization",
         "StoredObjects",
       ], settings: unoptimized),
@@ -828,7 +829,8 @@ let package = Package(
       "Programs/keelsonctl",
       [
         "keelsonctl", "KeelsonClient", "TestPeers", "ProcessHarness", "EtcdProtocol", "Primitives",
-        "ServiceRecords", "PodBootstrap", "Member",
+        "ServiceRecords", "PodBootstrap", "Member", "CommandRuntime", "HTTPTransport",
+        "KubernetesConnection", "Serialization", "SourceClients",
         protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], exclude: ["Tables"]),

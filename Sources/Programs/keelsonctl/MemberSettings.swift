@@ -14,10 +14,9 @@ enum MemberSettings {
 
   private static let isAllowed = Atomic(false)
 
-  /// Lets the command read the settings, unless its normalized arguments or a variable name a server.
+  /// Lets the command read the settings, unless the parser's arguments or a variable name a server.
   static func allow(unlessNamedIn arguments: [String]) {
-    let isNamed = namesServer(arguments, Subprocess.environment) || Plugin.flags != nil
-    isAllowed.store(!isNamed, ordering: .relaxed)
+    isAllowed.store(!namesServer(arguments, Subprocess.environment), ordering: .relaxed)
   }
 
   static func namesServer(_ arguments: [String], _ environment: [String: String]) -> Bool {

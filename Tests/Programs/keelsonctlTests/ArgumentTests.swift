@@ -1,5 +1,6 @@
 import ArgumentParser
 import KeelsonClient
+import KeelsonKubernetesConnection
 import KeelsonPrimitives
 import KeelsonProcessHarness
 import Testing
@@ -9,41 +10,51 @@ import Testing
 @Suite("arguments")
 struct ArgumentTests {
   @Test(
-    "global flags may appear anywhere, in every spelling",
+    "flags may appear anywhere, in every spelling",
     arguments: [
-      (["--endpoints", "h:1", "put", "a", "b"], ["put", "a", "b", "--endpoints=h:1"]),
-      (["put", "a", "b", "--endpoints=h:1"], ["put", "a", "b", "--endpoints=h:1"]),
-      (["-w", "json", "get", "a"], ["get", "a", "--write-out=json"]),
-      (["get", "-wjson", "a"], ["get", "a", "--write-out=json"]),
-      (["get", "-w=json", "a"], ["get", "a", "--write-out=json"]),
-      (["--hex", "get", "a"], ["get", "a", "--hex"]),
-      (["--hex=false", "get", "a"], ["get", "a", "--no-hex"]),
-      (["get", "a", "--prefix=true", "--keys-only=false"], ["get", "a", "--prefix"]),
-      (["get", "--rev", "-1", "a"], ["get", "--rev=-1", "a"]),
-      (["put", "--", "-w", "json"], ["put", "--", "-w", "json"]),
-      (
-        ["-w", "json", "put", "k", "--", "--hex"], ["put", "k", "--write-out=json", "--", "--hex"]
-      ),
-      (["watch", "a", "--", "echo", "-w"], ["watch", "a", "--", "echo", "-w"]),
-      (["kube", "get", "pods", "-w"], ["kube", "get", "pods", "--watch"]),
-      (
-        ["-w", "json", "kube", "get", "-Aw"],
-        ["kube", "get", "--all-namespaces", "--watch", "--write-out=json"]
-      ),
-      (
-        ["kube", "get", "-lapp=web", "-w=false", "-Lx"],
-        ["kube", "get", "--selector=app=web", "--label-columns=x"]
-      ),
-      (
-        ["kube", "get", "-wA", "-owide"],
-        ["kube", "get", "--watch", "--all-namespaces", "--output=wide"]
-      ),
-      (["put", "", "-"], ["put", "", "-"]),
-      (["--prefix", "nosuch"], ["--prefix", "nosuch"]),
-      (["get", "a", "--nosuch=1"], ["get", "a", "--nosuch=1"]),
+      ("--endpoints h:1 put a b", "put --endpoints=h:1 a b"),
+      ("put a b --endpoints=h:1", "put --endpoints=h:1 a b"),
+      ("-w json get a", "get --output=json a"),
+      ("get -wjson a", "get --output=json a"),
+      ("get -w=json a", "get --output=json a"),
+      ("get --write-out json a", "get --output=json a"),
+      ("--hex get a", "get --hex a"),
+      ("--hex=false get a", "get --no-hex a"),
+      ("get a --prefix=true --keys-only=false", "get --prefix a"),
+      ("del a --prefix --prefix=false", "del a"),
+      ("get --rev -1 a", "get --rev=-1 a"),
+      ("get --revision 3 a", "get --rev=3 a"),
+      ("get a --password --secret --user -ann", "get --password=--secret --user=-ann a"),
+      ("put -- -w json", "put -- -w json"),
+      ("-w json put k -- --hex", "put --output=json k -- --hex"),
+      ("watch a -- echo -w", "watch a -- echo -w"),
+      ("kube get pods -w", "kube get --watch pods"),
+      ("-w json kube get -Aw", "kube get --output=json --all-namespaces --watch"),
+      ("kube get -lapp=web -w=false -Lx", "kube get --selector=app=web --label-columns=x"),
+      ("kube get -wA -owide", "kube get --watch --all-namespaces --output=wide"),
+      ("kube apply --dry-run=server -f -", "kube apply --dry-run --filename=-"),
+      ("elect -l a", "elect --listen a"),
+      ("put a -", "put a -"),
+      ("status -w json", "kube status --output=json"),
+      ("validate a.yaml", "kube validate a.yaml"),
     ])
-  func normalization(given: [String], expected: [String]) throws {
-    #expect(try ArgumentNormalizer.normalized(given) == expected)
+  func normalization(given: String, expected: String) throws {
+    #expect(try ArgumentList(line: given).normalized().joined(separator: " ") == expected)
+  }
+
+  @Test(
+    "a value that is also the name of a command stays a value",
+    arguments: [
+      ("--user del get a", "get --user=del a"),
+      ("--user get del a", "del --user=get a"),
+      ("--user help get a", "get --user=help a"),
+      ("--hex get del a", "get --hex del a"),
+      ("--lease get put a b", "put --lease=get a b"),
+      ("kube -n status get pods", "kube get --namespace=status pods"),
+      ("kube -n delete -A get delete", "kube get --namespace=delete --all-namespaces delete"),
+    ])
+  func namesAsValues(given: String, expected: String) throws {
+    #expect(try ArgumentList(line: given).normalized().joined(separator: " ") == expected)
   }
 
   @Test(
@@ -63,136 +74,88 @@ struct ArgumentTests {
       ("kube -n shop -w get pods", "kube get -n shop -w pods"),
     ])
   func earlyFlags(given: String, usual: String) throws {
-    let (given, usual) = (given.split(separator: " "), usual.split(separator: " "))
-    let normalized = try ArgumentNormalizer.normalized(given.map(String.init))
-    #expect(try normalized == ArgumentNormalizer.normalized(usual.map(String.init)))
-    let command = try Keelsonctl.parseAsRoot(
-      CommandTree.parsable(ReleasedSpellings.current(normalized)))
-    #expect(type(of: command).configuration.subcommands.isEmpty)
+    #expect(try ArgumentList(line: given).normalized() == ArgumentList(line: usual).normalized())
+    #expect(ArgumentList(line: given).errorLines == [])
   }
 
   @Test(
-    "global flags are dropped if no runnable command is named",
+    "a group prints its help, also with global flags",
     arguments: [
-      (["--endpoints", "a:1", "lease"], ["lease"]),
-      (["--endpoints", "a:1", "lease", "nosuch"], ["lease", "nosuch"]),
-      (["-w", "json", "nosuch", "--hex=false"], ["nosuch"]),
-      (["--debug"], []),
-      (["lease", "list", "--debug"], ["lease", "list", "--debug"]),
-      (["put", "lease", "x", "--endpoints=a:1"], ["put", "lease", "x", "--endpoints=a:1"]),
-      (["lease", "--nosuch"], ["lease", "--nosuch"]),
+      ("--endpoints a:1 lease", "USAGE: keelsonctl lease <subcommand>"),
+      ("help lease", "USAGE: keelsonctl lease <subcommand>"),
+      ("--debug", "Common tasks:"), ("help", "Common tasks:"),
+      ("--help-all", "KEY SUBCOMMANDS:"),
     ])
-  func groups(given: [String], expected: [String]) throws {
-    #expect(CommandTree.parsable(try ArgumentNormalizer.normalized(given)) == expected)
-  }
-
-  @Test("a watch with a separator and no command after it is rejected, as by etcdctl")
-  func emptyCommand() {
-    let failure = Failure.badArguments(
-      "bad number of arguments (found separator --, but no commands)")
-    #expect(throws: failure) { try ArgumentNormalizer.normalized(["watch", "a", "--"]) }
-  }
-
-  @Test("a flag without its value, and a boolean flag with a wrong one, are reported in one line")
-  func wrongFlags() {
-    #expect(throws: Failure(.error, "flag needs an argument: --rev")) {
-      try ArgumentNormalizer.normalized(["get", "a", "--rev"])
-    }
-    #expect(throws: Failure(.error, "flag needs an argument: 'w' in -w")) {
-      try ArgumentNormalizer.normalized(["get", "a", "-w"])
-    }
-    #expect(
-      throws: Failure(
-        .error,
-        "invalid argument \"maybe\" for \"--prefix\" flag: true or false is expected")
-    ) {
-      try ArgumentNormalizer.normalized(["get", "a", "--prefix=maybe"])
-    }
+  func groups(line: String, text: String) {
+    #expect(ArgumentList(line: line).printedText?.contains(text) == true)
   }
 
   @Test(
-    "parser errors are reported with etcdctl's messages",
+    "errors are reported with etcdctl's messages",
     arguments: [
-      (["put", "a", "b", "--nosuch"], ["unknown flag: --nosuch"]),
-      (["put", "a", "b", "--nosuch=1"], ["unknown flag: --nosuch"]),
-      (["get", "-x", "a"], ["unknown shorthand flag: 'x' in -x"]),
+      ("put a b --nosuch", "unknown flag: --nosuch"),
+      ("put a b --nosuch=1", "unknown flag: --nosuch"),
+      ("--nosuch put a b", "unknown flag: --nosuch"),
+      ("lease --nosuch", "unknown flag: --nosuch"),
+      ("--endpoints h:1 pki ca", "unknown flag: --endpoints"),
+      ("get -x a", "unknown shorthand flag: 'x' in -x"),
+      ("nosuch a b", #"unknown command "nosuch" for "keelsonctl""#),
+      ("--hex nosuch get a", #"unknown command "nosuch" for "keelsonctl""#),
+      ("-w json lease nosuch", #"unknown command "nosuch" for "keelsonctl lease""#),
+      ("backup list extra", #"unknown command "extra" for "keelsonctl backup list""#),
+      ("get a --rev", "flag needs an argument: --rev"),
+      ("get a -w", "flag needs an argument: 'w' in -w"),
+      ("del a --user --prefix", "flag needs an argument: --user"),
       (
-        ["nosuch"],
-        ["unknown command \"nosuch\" for \"keelsonctl\"", "Run 'keelsonctl --help' for usage."]
+        "get a --limit 1 --rev x", #"invalid argument "x" for "--rev" flag: an integer is expected"#
       ),
       (
-        ["nosuch", "a", "b"],
-        ["unknown command \"nosuch\" for \"keelsonctl\"", "Run 'keelsonctl --help' for usage."]
+        "get a --prefix=maybe",
+        #"invalid argument "maybe" for "--prefix" flag: true or false is expected"#
       ),
-      (
-        ["lease", "nosuch"],
-        [
-          "unknown command \"nosuch\" for \"keelsonctl lease\"",
-          "Run 'keelsonctl lease --help' for usage.",
-        ]
-      ),
-      (
-        ["get", "a", "--rev", "x"],
-        ["invalid argument \"x\" for \"--rev\" flag: an integer is expected"]
-      ),
+      ("watch a --", "bad number of arguments (found separator --, but no commands)"),
+      ("watch a b c", "bad number of arguments"),
     ])
-  func parseErrors(arguments: [String], lines: [String]) throws {
-    let normalized = try ArgumentNormalizer.normalized(arguments)
-    do {
-      _ = try Keelsonctl.parseAsRoot(normalized)
-      Issue.record("the arguments were accepted")
-    } catch {
-      #expect(
-        ParseFailure.lines(for: Keelsonctl.message(for: error), arguments: normalized) == lines)
-    }
+  func errors(line: String, message: String) {
+    #expect(ArgumentList(line: line).errorLines.first == "Error: " + message)
   }
 
-  @Test("the table of flags knows every flag of every command, and whether it takes a value")
-  func flagTable() throws {
-    let switches = FlagTable.switches.union(FlagTable.globalSwitches)
-      .union(FlagTable.invertedSwitches)
-    let options = FlagTable.options.union(FlagTable.globalOptions)
-    // No command declares the flags of the root and the released spellings.
-    var seen = Set(["version", "help-all"] + ReleasedSpellings.renamings.map(\.old))
-    for command in leaves(of: Keelsonctl.self) {
-      // The examples, which precede the usage, have flags at the start of lines too.
-      let help = command.helpMessage(includeHidden: true, columns: 500)
-      let usage = try #require(help.firstRange(of: "USAGE:"))
-      for line in help[usage.upperBound...].split(separator: "\n") {
-        guard let start = line.firstRange(of: "--"), line.drop(while: { $0 == " " }).first == "-"
-        else { continue }
-        let name = line[start.upperBound...].prefix { $0.isLetter || $0 == "-" || $0.isNumber }
-        let takesValue = line[start.upperBound...].dropFirst(name.count).hasPrefix(" <")
-        seen.insert(String(name))
-        let words = command.configuration.usage?.split(separator: " ").map(String.init) ?? []
-        let own = words.count > 1 ? FlagTable.optionsOfCommands[words[1]] ?? [] : []
-        if own.contains(String(name)) {
-          #expect(takesValue, "\(command): --\(name)")
-          continue
-        }
-        #expect((takesValue ? options : switches).contains(String(name)), "\(command): --\(name)")
-      }
-    }
-    #expect(seen.isSuperset(of: switches.union(options)))
+  @Test(
+    "a wrong command line does not exit with the code for findings",
+    arguments: [
+      ("kube diff --nosuch", 2), ("diff -f a", 2), ("status --nosuch", 2),
+      ("kube check-access --nosuch", 128), ("endpoint status --nosuch", 1),
+    ] as [(String, Int32)])
+  func exitCodes(line: String, status: Int32) {
+    #expect(CheckFailed.status(1, of: ArgumentList(line: line), isParsed: false) == status)
   }
 
-  private func leaves(of command: any ParsableCommand.Type) -> [any ParsableCommand.Type] {
-    let inner = command.configuration.subcommands
-    return inner.isEmpty ? [command] : inner.flatMap(leaves)
+  @Test("the plugin takes kubectl's flags anywhere, also where keelsonctl has the same name")
+  func pluginFlags() throws {
+    let line = "--user ann -s https://h status --as=bob --as-group a -n shop"
+    let flags = try Plugin.flags(in: ArgumentList(line: line, below: .plugin))
+    #expect(flags.selection.userName == "ann")
+    #expect(flags.selection.namespace == "shop")
+    #expect(try ArgumentList(line: line, below: .plugin).normalized() == ["kube", "status"])
   }
 
-  @Test("each command has a help page with an example")
-  func help() {
-    for command in leaves(of: Keelsonctl.self) {
-      #expect(command.helpMessage(columns: 100).contains("Example:"), "\(command)")
-    }
+  @Test(
+    "the plugin refuses what needs the etcd API, and an impersonation without a user",
+    arguments: [
+      ("get pods --as -A", "Error: flag needs an argument: --as"),
+      ("get --cert a", "Error: unknown flag: --cert; only keelsonctl uses the etcd API"),
+      ("--context c --token t delete pod a -n b", "  keelsonctl kube delete pod a --namespace=b"),
+      ("kube rotate-ca --finish", "  keelsonctl kube rotate-ca --finish"),
+      ("member add m --peer-urls u --token t", "  keelsonctl member add m --peer-urls u"),
+    ])
+  func pluginErrors(line: String, lastLine: String) {
+    #expect(ArgumentList(line: line, below: .plugin).errorLines.last == lastLine)
   }
 
   @Test("the command line of a watch keeps the command to run")
   func watchCommand() throws {
-    let words = try ArgumentNormalizer.normalized(
-      ["watch", "--rev", "3", "a", "b", "--", "sh", "-c", "echo --hex"])
-    let watch = try #require(try Keelsonctl.parseAsRoot(words) as? keelsonctl.Watch)
+    let words = ["watch", "--rev", "3", "a", "b", "--", "sh", "-c", "echo --hex"]
+    let watch = try #require(try ArgumentList(words).command() as? keelsonctl.Watch)
     #expect(watch.arguments.command == ["sh", "-c", "echo --hex"])
     #expect(try watch.arguments.request().startRevision.rawValue == 3)
   }

@@ -4,7 +4,7 @@ import Testing
 
 @testable import keelsonctl
 
-/// Compares `--help` with the command tables of etcdctl and etcdutl. Every entry must be present, or omitted with a
+/// Compares the commands with the command tables of etcdctl and etcdutl. Every entry must be present, or omitted with a
 /// reason.
 @Suite("the commands compared with etcd's")
 struct CommandTableTests {
@@ -43,17 +43,16 @@ struct CommandTableTests {
     }
   }
 
-  private func command(_ path: String) -> (any ParsableCommand.Type)? {
-    var command: any ParsableCommand.Type = Keelsonctl.self
-    for word in path.split(separator: " ") {
-      let inner = command.configuration.subcommands
-      guard let next = inner.first(where: { $0._commandName == word }) else { return nil }
-      command = next
-    }
-    return command
+  private func command(_ line: String) -> CommandPath? {
+    let arguments = ArgumentList(line: line)
+    return arguments.words.isEmpty ? arguments.path : nil
   }
 
-  @Test("every command and flag of theirs is on a help page, or left out with a reason")
+  private func accepts(_ flag: String, _ command: CommandPath) -> Bool {
+    ArgumentList([flag], below: command).unknownFlag == nil
+  }
+
+  @Test("every command and flag of theirs is accepted, or left out with a reason")
   func complete() throws {
     #expect(Self.rows.count > 65)
     for row in Self.rows {
@@ -62,14 +61,10 @@ struct CommandTableTests {
         #expect(Self.leftOutCommands[name] != nil, "\(name) is not there")
         continue
       }
-      // Command groups list their flags on the pages of their commands.
-      let commands = command.configuration.subcommands.isEmpty ? [command] : leaves(of: command)
       if row.command.isEmpty { continue }
-      let known = commands.reduce(into: Set<String>()) { $0.formUnion(help(of: $1)) }
+      // The flags of a command group are those of its commands.
       for flag in row.flags where Self.leftOutFlags["\(name) \(flag)"] == nil {
-        let words = row.command.split(separator: " ").map(String.init)
-        let spelled = ReleasedSpellings.current(words + [flag]).last ?? flag
-        #expect(known.contains(spelled), "\(name) \(flag) is not there")
+        #expect(command.leaves.contains { accepts(flag, $0) }, "\(name) \(flag) is not there")
       }
     }
   }
@@ -84,21 +79,8 @@ struct CommandTableTests {
       let row = Self.rows.first { "\($0.tool) \($0.command)" == name }
       #expect(row?.flags.contains(flag) == true, "\(entry)")
       guard let command = row.flatMap({ command($0.command) }) else { continue }
-      #expect(!help(of: command).contains(flag), "\(entry) is there after all")
+      #expect(!accepts(flag, command), "\(entry) is there after all")
     }
-  }
-
-  /// The flags on a command's help page.
-  private func help(of command: any ParsableCommand.Type) -> Set<String> {
-    let page = command.helpMessage(includeHidden: true, columns: 500)
-    var flags: Set<String> = ["--help"]
-    for match in page.matches(of: /(--[a-z0-9-]+|-[a-z])\b/) { flags.insert(String(match.1)) }
-    return flags
-  }
-
-  private func leaves(of command: any ParsableCommand.Type) -> [any ParsableCommand.Type] {
-    let inner = command.configuration.subcommands
-    return inner.isEmpty ? [command] : inner.flatMap(leaves)
   }
 
   @Test(
@@ -111,23 +93,17 @@ struct CommandTableTests {
       (["barrier", "rel", "--help"], "rel", "keelsonctl barrier", ["release"]),
     ])
   func strangers(words: [String], word: String, parent: String, similar: [String]) {
-    #expect(
-      CommandTree.unknownSubcommand(in: words)
-        == CommandTree.UnknownCommand(word: word, parent: parent, similar: similar))
+    let lines = ArgumentList(words).errorLines
+    #expect(lines.first == "Error: unknown command \"\(word)\" for \"\(parent)\"")
+    #expect(lines.last == "Run '\(parent) --help' for usage.")
+    #expect(lines.first { $0.hasPrefix("\t") } == similar.first.map { "\t" + $0 })
   }
 
   @Test("help for an existing command is not an error")
   func known() {
     for words in [
       ["--help"], ["lease", "grant", "--help"], ["help"], ["help", "lease"], ["get", "x", "-h"],
-      ["lock", "l", "--", "leese", "--help"], ["leese"],
-    ] { #expect(CommandTree.unknownSubcommand(in: words) == nil, "\(words)") }
-    let lines = ParseFailure.lines(
-      for: CommandTree.UnknownCommand(word: "leese", parent: "keelsonctl", similar: ["lease"]))
-    #expect(
-      lines == [
-        "unknown command \"leese\" for \"keelsonctl\"", "", "Did you mean this?", "\tlease", "",
-        "Run 'keelsonctl --help' for usage.",
-      ])
+      ["lock", "l", "--", "leese", "--help"],
+    ] { #expect(ArgumentList(words).errorLines == [], "\(words)") }
   }
 }

@@ -1,74 +1,58 @@
 import ArgumentParser
-import Foundation
 import Testing
 
 @testable import keelsonctl
 
 @Suite("every command")
 struct EveryCommandTests {
-  /// A part of ArgumentParser's description of the command tree.
-  private struct Command: Decodable {
-    struct Argument: Decodable {
-      struct Completion: Decodable {}
-
-      var kind: String
-      var valueName: String?
-      var names: [[String: String]]?
-      var completionKind: Completion?
-    }
-
-    var commandName: String
-    var superCommands: [String]?
-    var subcommands: [Command]?
-    var arguments: [Argument]?
-
-    var words: [String] { Array((superCommands ?? []).dropFirst()) + [commandName] }
-    var leaves: [Command] { subcommands?.flatMap(\.leaves) ?? [self] }
-  }
-
-  private struct Tree: Decodable { var command: Command }
-
-  private static let commands = Result {
-    try JSONDecoder().decode(Tree.self, from: Data(Keelsonctl._dumpHelp().utf8)).command.leaves
-  }
+  private static let commands = CommandPath.keelsonctl.leaves
 
   @Test("refuses an empty or missing value, or treats it as etcdctl and kubectl do")
-  func emptyValues() throws {
+  func emptyValues() {
     var accepted: Set<String> = []
-    for command in try Self.commands.get() {
-      func normalized(_ flags: [String]) -> [String]? {
-        try? ArgumentNormalizer.normalized(command.words + flags + ["--dry-run"])
+    for command in Self.commands {
+      func arguments(_ flags: [String]) -> [String]? {
+        try? ArgumentList(flags, below: command).parserArguments()
       }
-      let options = (command.arguments ?? []).filter { $0.kind == "option" }
-      for name in options.flatMap({ $0.names ?? [] }) {
-        let flag = (name["kind"] == "long" ? "--" : "-") + (name["name"] ?? "")
-        #expect(normalized([flag]) == nil, "\(command.words) \(flag)")
-        #expect(normalized([flag + "="]) == normalized([flag, ""]))
-        guard let result = normalized([flag, ""]) else { continue }
-        let kept = flag == "--api-group" ? [flag, ""] : []
-        #expect(result == command.words + kept + ["--dry-run"])
-        accepted.insert(flag == "--prefix" ? command.commandName : String(flag.drop { $0 == "-" }))
+      // `options` stands for all commands with the global flags.
+      let scope: CommandDeclaration.Flag.Scope = command.command == Options.self ? .global : .own
+      for flag in command.declaration.flags where !flag.isBoolean && flag.scope == scope {
+        let name = "--" + flag.name
+        #expect(arguments([name, "--dry-run"]) == nil, "\(command.title) \(name)")
+        guard let result = arguments([name, ""]) else { continue }
+
+        #expect(arguments([name + "="]) == result)
+        #expect(result == (flag.name == "api-group" ? [name, ""] : []))
+        accepted.insert(flag.name == "prefix" ? command.title : flag.name)
       }
     }
-    #expect(accepted == FlagTable.omittedIfEmpty.union(["d", "api-group", "make-mirror"]))
+    #expect(accepted == ArgumentList.omittedIfEmpty.union(["api-group", "keelsonctl make-mirror"]))
   }
 
   @Test("refuses an empty first argument, except as a key, or as a name that the server checks")
   func emptyArguments() throws {
-    let accepting = try Self.commands.get().map(\.words).filter {
-      (try? CommandTree.checkEmptyArguments($0 + [""])) != nil && !["user", "role"].contains($0[0])
+    let accepting = Self.commands.filter {
+      (try? ArgumentList([""], below: $0).parserArguments()) != nil
+        && !["user", "role"].contains($0.names[0])
     }
-    #expect(accepting == [["kube", "decode"], ["put"], ["get"], ["del"], ["watch"]])
-    try CommandTree.checkEmptyArguments(["lock", "a", "--", "echo", ""])
-    try CommandTree.checkEmptyArguments(["kube", "api-resources", "--api-group", ""])
+    #expect(accepting.map(\.names) == [["kube", "decode"], ["put"], ["get"], ["del"], ["watch"]])
+    _ = try ArgumentList(["lock", "a", "--", "echo", ""]).command()
+    _ = try ArgumentList(["kube", "api-resources", "--api-group", ""]).command()
   }
 
-  @Test("completes the paths that it takes")
-  func paths() throws {
+  @Test("parses without flags, so that the search for a malformed value blames the right one")
+  func noRequiredFlags() {
+    for command in Self.commands {
+      #expect(throws: Never.self, "\(command.title)") { try command.command.parseAsRoot([]) }
+    }
+  }
+
+  @Test("completes the paths that its flags take")
+  func paths() {
     let names: Set<String?> = ["file", "filename", "dir", "directory", "folder"]
-    for command in try Self.commands.get() {
-      for argument in command.arguments ?? [] where names.contains(argument.valueName) {
-        #expect(argument.completionKind != nil, "\(command.words) \(argument.names ?? [])")
+    for command in Self.commands {
+      for flag in command.declaration.flags where flag.isShown && names.contains(flag.valueName) {
+        #expect(flag.candidates == nil, "\(command.title) --\(flag.name)")
       }
     }
   }

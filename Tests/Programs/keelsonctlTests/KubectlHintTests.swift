@@ -4,9 +4,8 @@ import Testing
 
 @Suite("Commands of kubectl that need an API server")
 struct KubectlHintTests {
-  private static func hint(_ line: String) throws -> String? {
-    KubectlHint.text(
-      for: try ArgumentNormalizer.normalized(line.split(separator: " ").map(String.init)))
+  private static func hint(_ line: String) -> String? {
+    KubectlHint.text(for: ArgumentList(line: line))
   }
 
   @Test(
@@ -20,13 +19,13 @@ struct KubectlHintTests {
       ("kube create -f x.yaml", "keelsonctl kube apply -f FILE"),
       ("get pods -o yaml", "keelsonctl kube get pods"),
       ("user ann -n shop --clusterrole edit", "keelsonctl kube user"),
-      ("open backup.db", "keelson open"),
+      ("get -A pods -n shop", "'keelsonctl kube get pods'"),
       ("kube wait pod x --for=delete", "keelsonctl kube get KIND NAME --watch"),
       ("--user a:b kube delete -k folder", "kubectl kustomize FOLDER | keelsonctl"),
       ("kube delete -k folder", "kubectl kustomize FOLDER | keelsonctl kube delete -f -"),
     ])
   func hints(line: String, instead: String) throws {
-    #expect(try #require(try Self.hint(line)).contains(instead))
+    #expect(try #require(Self.hint(line)).contains(instead))
   }
 
   @Test(
@@ -35,5 +34,5 @@ struct KubectlHintTests {
       "put kube edit", "kube get pods", "apply -f x.yaml", "get -- kube edit", "edit",
       "get a -o json", "get a -w yaml",
     ])
-  func others(line: String) throws { #expect(try Self.hint(line) == nil) }
+  func others(line: String) { #expect(Self.hint(line) == nil) }
 }

@@ -11,7 +11,7 @@ struct SettingsTests {
     _ flags: [String], _ environment: [String: String] = [:]
   ) throws -> Settings {
     try Settings(
-      GlobalOptions.parse(ReleasedSpellings.current(ArgumentNormalizer.normalized(flags))),
+      GlobalOptions.parse(ArgumentList(["options"] + flags).parserArguments()),
       environment: environment)
   }
 
@@ -55,9 +55,9 @@ struct SettingsTests {
 
   @Test("invalid values are reported with their flag")
   func wrongValues() {
-    #expect(throws: Failure(.badFeature, "unsupported output format")) {
-      try settings(["-w", "yaml"])
-    }
+    let format = #expect(throws: Failure.self) { try settings(["-w", "yaml"]) }
+    #expect(format?.status == .badFeature)
+    #expect(format?.message == "unsupported output format")
     #expect(
       throws: Failure(
         .error,

@@ -66,6 +66,7 @@ struct TransactionTextTests {
       "mod(\"a\") = \"x\"\n\n\n\n", "mod(a) > \"1\"\n\n\n\n", "value(\"a\") = \"x\n\n\n\n",
       "value(\"a\" = \"x\"\n\n\n\n", "value(\"a\") = \"x\" y\n\n\n\n", "\nfoo\n\n\n", "\nput\n\n\n",
       "\nput k\n\n\n", "\nget a --nosuch\n\n\n", "\nput k \"\\q\"\n\n\n", "", "\n\n", "\n\nget a",
+      "\ndel a --help\n\n\n",
     ])
   func refused(text: String) {
     #expect(throws: Failure.self) { try transaction(text) }

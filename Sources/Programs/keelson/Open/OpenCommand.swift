@@ -25,14 +25,17 @@ struct OpenCommand: ParsableCommand {
 
   @OptionGroup var source: BackupSource
 
-  /// Released names of flags, which keep working.
-  private static let renamedFlags: [Substring: String] = [
-    "--target": "--backup-target", "--key-file": "--backup-key-file",
-  ]
-
-  private static func currentSpelling(_ argument: String) -> String {
-    let flag = argument.prefix { $0 != "=" }
-    return renamedFlags[flag].map { $0 + argument.dropFirst(flag.count) } ?? argument
+  /// Returns the error for an unknown flag that resembles one of this command.
+  static func suggestion(for arguments: [String]) -> String? {
+    let declaration = CommandDeclaration(dump: _dumpHelp())
+    for argument in arguments where argument.hasPrefix("--") {
+      let spelling = String(argument.prefix { $0 != "=" })
+      guard declaration.flag(named: spelling.dropFirst(2)) == nil,
+        let similar = declaration.suggestion(for: spelling)
+      else { continue }
+      return "keelson open: unknown flag \(spelling); did you mean \(similar)?"
+    }
+    return nil
   }
 
   /// Runs the command, and terminates the process.
@@ -40,9 +43,9 @@ struct OpenCommand: ParsableCommand {
     let own = Array(words.prefix { $0 != "--" })
     let command = words.dropFirst(own.count + 1).map { Bytes($0.utf8) }
     let source: BackupSource
-    do { source = try parse(own.map(currentSpelling)).source } catch {
+    do { source = try parse(own).source } catch {
       if exitCode(for: error).isSuccess { exit(withError: error) }
-      fail(fullMessage(for: error), code: 2)
+      fail(suggestion(for: own) ?? fullMessage(for: error), code: 2)
     }
 
     let session = OpenSession(command: command)

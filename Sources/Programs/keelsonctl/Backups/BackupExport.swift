@@ -23,6 +23,11 @@ struct BackupExport: AsyncParsableCommand {
   @Argument(help: ArgumentHelp("The file to write.", valueName: "filename"), completion: .file())
   var words: [String] = []
 
+  /// The flag that such a path has in other commands.
+  @Option(help: .hidden) var out: String?
+
+  mutating func validate() { words += [out].compactMap(\.self) }
+
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {

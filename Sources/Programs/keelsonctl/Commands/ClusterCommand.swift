@@ -117,14 +117,18 @@ struct ClusterRenew: AsyncParsableCommand {
     examples: ["keelsonctl cluster renew --dir new"])
 
   @Option(
-    valueName: "dir", help: "The folder that cluster bootstrap has written.", completion: .directory
+    valueName: "dir", help: "The folder that cluster bootstrap has written. (default: cluster)",
+    completion: .directory
   )
-  var dir = "cluster"
+  var dir: String?
+
+  @Argument(help: .hidden, completion: .directory) var paths: [String] = []
 
   @Option(unit: .days, help: "How many days the new certificates are valid.")
   var days: Int = ClusterPlan.usualDays
 
   func run() async throws {
-    Output.write(try ClusterFolder(dir, days: days).renew())
+    let folder = try paths.path(or: dir, of: "--dir") ?? "cluster"
+    Output.write(try ClusterFolder(folder, days: days).renew())
   }
 }

@@ -23,7 +23,7 @@ struct Compaction: AsyncParsableCommand {
     do throws(Failure) {
       revision = try GoSyntax.integer(words[0])
     } catch {
-      throw Failure(.error, error.message)
+      throw Failure(.error, error.message, cause: error)
     }
     let session = try Session(global, tables: true)
     try await session.client.compact(

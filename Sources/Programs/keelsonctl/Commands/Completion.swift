@@ -19,6 +19,16 @@ struct Completion: ParsableCommand {
     Output.write(Self.script(for: shell) + "\n")
   }
 
+  /// Responds to a completion script, which calls the program for the words that it cannot list.
+  static func printCandidates(for arguments: [String]) -> Int32 {
+    // The parser returns the candidates as an error.
+    do { _ = try Keelsonctl.parseAsRoot(arguments) } catch {
+      guard Keelsonctl.exitCode(for: error) == .success else { return ExitStatus.error.rawValue }
+      Output.write(Keelsonctl.fullMessage(for: error) + "\n")
+    }
+    return 0
+  }
+
   static func script(for shell: CompletionShell) -> String {
     let script = Keelsonctl.completionScript(for: shell)
     guard shell == .fish else { return script }

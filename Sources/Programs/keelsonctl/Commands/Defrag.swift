@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Glibc
 internal import KeelsonBackupTasks
 internal import KeelsonClient
 internal import KeelsonDescriptors
@@ -83,7 +84,9 @@ struct Defrag: AsyncParsableCommand {
         "Finished defragmenting directory \(directory). took \(GoSyntax.text(ContinuousClock.now - begin)), "
           + "\(sizes.before) bytes before and \(sizes.after) after\n")
     } catch let error as MemberError {
-      throw Failure(.error, "\(error)")
+      let hasMember = unsafe access(directory + "/member", F_OK) == 0
+      let advice: Advice = "Name the data directory, which contains the folder 'member'."
+      throw Failure(.error, "\(error)", cause: error, advice: hasMember ? nil : advice)
     }
   }
 }

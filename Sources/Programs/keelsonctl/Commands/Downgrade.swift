@@ -20,7 +20,7 @@ struct TargetVersion: ParsableArguments {
   var words: [String] = []
 
   func version() throws(Failure) -> String {
-    guard let version = words.first else { throw .badArguments("TARGET_VERSION not provided") }
+    guard let version = words.first else { throw .usage("TARGET_VERSION not provided") }
     try words.require(count: 1, or: "too many arguments")
     return version
   }

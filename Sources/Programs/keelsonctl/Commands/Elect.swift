@@ -36,7 +36,7 @@ struct Elect: AsyncParsableCommand {
 
   func run() async throws {
     guard let name = words.first.map(ArgumentText.bytes), words.count <= 2 else {
-      throw Failure.badArguments(
+      throw Failure.usage(
         "elect takes one election name argument and an optional proposal argument")
     }
     if words.count == 1 && !listen {

@@ -17,6 +17,11 @@ struct Envtest: AsyncParsableCommand {
   @Argument(help: ArgumentHelp("The folder.", valueName: "directory"), completion: .directory)
   var words: [String] = []
 
+  /// The flag that such a path has in other commands.
+  @Option(help: .hidden) var out: String?
+
+  mutating func validate() { words += [out].compactMap(\.self) }
+
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {

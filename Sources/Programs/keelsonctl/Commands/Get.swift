@@ -154,7 +154,7 @@ enum KeyArguments {
     _ words: [String], prefix: Bool, fromKey: Bool, command: String
   ) throws(Failure) -> KeySelection {
     guard let key = words.first.map(ArgumentText.bytes), words.count <= 2 else {
-      throw .badArguments(
+      throw .usage(
         "\(command) command needs one argument as key and an optional argument as range_end")
     }
     if prefix, fromKey {

@@ -20,6 +20,11 @@ struct HashKV: AsyncParsableCommand {
   @Argument(help: ArgumentHelp("The file.", valueName: "filename"), completion: .file())
   var words: [String] = []
 
+  /// The flag that such a path has in other commands.
+  @Option(help: .hidden) var snapshot: String?
+
+  mutating func validate() { words += [snapshot].compactMap(\.self) }
+
   @Option(valueName: "revision", help: "Only the history up to this revision. 0 means all.")
   var rev: Int64 = 0
 

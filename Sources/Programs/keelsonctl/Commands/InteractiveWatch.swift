@@ -55,15 +55,9 @@ struct InteractiveWatch {
     }
   }
 
-  private static func reason(_ message: String) -> String {
-    // An interactive line has no subcommands, so an extra word is not an unknown command.
-    if message.contains("nexpected argument") { return WatchArguments.usage }
-    return ParseFailure.lines(for: message, arguments: []).joined(separator: " ")
-  }
-
   private func begin(_ words: [String]) -> (KeelsonClient.Watch, WatchPrinter)? {
     do {
-      let arguments = try WatchArguments.parse(ArgumentNormalizer.normalized(words))
+      let arguments = try WatchArguments.parse(words, of: "watch")
       guard arguments.key != nil else {
         Output.writeError("Invalid command watch (command type or key is not provided)\n")
         return nil
@@ -73,8 +67,7 @@ struct InteractiveWatch {
         WatchPrinter(session: session, command: arguments.command)
       )
     } catch {
-      let reason = (error as? Failure)?.message ?? Self.reason(WatchArguments.message(for: error))
-      Output.writeError("Invalid command watch (\(reason))\n")
+      Output.writeError("Invalid command watch (\(Failure(error).message))\n")
       return nil
     }
   }

@@ -25,7 +25,7 @@ struct LeaseGrant: AsyncParsableCommand {
     do throws(KeelsonError) {
       response = try await session.client.grantLease(seconds: seconds)
     } catch {
-      throw Failure(.error, "failed to grant lease (\(error.message))")
+      throw Failure(.error, "failed to grant lease (\(error.message))", cause: error)
     }
     try session.print(.leaseGrant(response.message))
   }

@@ -28,7 +28,7 @@ struct LeaseKeepAlive: AsyncParsableCommand {
       do throws(KeelsonError) {
         renewal = try await session.client.renewLeaseOnce(lease)
       } catch {
-        throw Failure(.badConnection, error.message)
+        throw Failure(.badConnection, error.message, cause: error)
       }
       try session.print(.leaseRenewal(renewal.message))
       return

@@ -21,7 +21,7 @@ struct LeaseRevoke: AsyncParsableCommand {
     do throws(KeelsonError) {
       response = try await session.client.revokeLease(lease)
     } catch {
-      throw Failure(.error, "failed to revoke lease (\(error.message))")
+      throw Failure(.error, "failed to revoke lease (\(error.message))", cause: error)
     }
     try session.print(.leaseRevoke(response.message, lease: lease))
   }

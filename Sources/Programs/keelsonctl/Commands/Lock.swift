@@ -33,7 +33,7 @@ struct Lock: AsyncParsableCommand {
 
   func run() async throws {
     guard let name = words.first else {
-      throw Failure.badArguments(
+      throw Failure.usage(
         "lock takes a lock name argument and an optional command to execute")
     }
     let session = try Session(global)

@@ -7,15 +7,20 @@ enum MemberArguments {
   static func member(_ words: [String]) throws(Failure) -> MemberID {
     try words.require(count: 1, or: "member ID is not provided")
     guard let number = UInt64(words[0], radix: 16) else {
-      throw Failure.badArguments(
-        "bad member ID arg (\(words[0]) is not a number), expecting ID in Hex")
+      throw Failure(
+        .badArguments, "bad member ID arg (\(words[0]) is not a number), expecting ID in Hex",
+        advice: .memberIDs)
     }
     return MemberID(number)
   }
 
   static func peerURLs(_ text: String) throws(Failure) -> [String] {
     let urls = text.split(separator: ",").map(String.init)
-    guard !urls.isEmpty else { throw Failure.badArguments("member peer urls not provided") }
+    guard !urls.isEmpty else {
+      throw Failure(
+        .badArguments, "member peer urls not provided",
+        advice: "Add --peer-urls https://HOST:2380, or with http:// if the members use no TLS.")
+    }
     do throws(MemberURLError) { _ = try MemberURL.reachable(urls) } catch {
       throw Failure.badArguments(
         "\(error); a peer URL reads http://HOST:PORT or https://HOST:PORT")
@@ -54,7 +59,7 @@ struct MemberAdd: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard let name = words.first else { throw Failure.badArguments("member name not provided") }
+    guard let name = words.first else { throw Failure.usage("member name not provided") }
     if words.count > 1 {
       let urls = words.filter { $0.lowercased().hasPrefix("http") }
       throw Failure.badArguments(

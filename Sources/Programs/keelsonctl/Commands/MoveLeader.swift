@@ -20,8 +20,9 @@ struct MoveLeader: AsyncParsableCommand {
   func run() async throws {
     try words.require(count: 1, or: "move-leader command needs 1 argument")
     guard let target = UInt64(words[0], radix: 16) else {
-      throw Failure.badArguments(
-        "bad member ID arg (\(words[0]) is not a number), expecting ID in Hex")
+      throw Failure(
+        .badArguments, "bad member ID arg (\(words[0]) is not a number), expecting ID in Hex",
+        advice: .memberIDs)
     }
     let session = try Session(global)
     for endpoint in session.settings.endpoints {

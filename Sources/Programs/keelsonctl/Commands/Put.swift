@@ -28,7 +28,7 @@ struct PutArguments: ParsableArguments {
 
   /// Builds the request. `readValue` is called if the arguments contain no value.
   func request(readValue: () throws(Failure) -> Bytes) throws(Failure) -> PutRequest {
-    guard let key = words.first, words.count <= 2 else { throw .badArguments(Self.usage) }
+    guard let key = words.first, words.count <= 2 else { throw .usage(Self.usage) }
     let value: Bytes
     if ignoreValue {
       try words.require(
@@ -67,7 +67,7 @@ struct Put: AsyncParsableCommand {
     let session = try Session(global)
     let request = try arguments.request { () throws(Failure) in
       let value = try Input.readAll()
-      if value.isEmpty { throw .badArguments(PutArguments.usage) }
+      if value.isEmpty { throw .usage(PutArguments.usage) }
       return value
     }
     try session.print(.put(try await session.client.put(request).message))

@@ -120,7 +120,7 @@ struct RoleGrantPermission: AsyncParsableCommand {
 
   func run() async throws {
     guard words.count >= 3 else {
-      throw Failure.badArguments(
+      throw Failure.usage(
         "role grant command requires role name, permission type, and key [endkey] as its argument")
     }
     let kind: Permission.Kind
@@ -128,7 +128,10 @@ struct RoleGrantPermission: AsyncParsableCommand {
     case "read": kind = .read
     case "write": kind = .write
     case "readwrite": kind = .readWrite
-    default: throw Failure.badArguments("invalid permission type: \(words[1])")
+    default:
+      throw Failure(
+        .badArguments, "invalid permission type: \(words[1])",
+        advice: "The types are read, write and readwrite.")
     }
     let keys = try range.selection(words.dropFirst(2))
     let session = try Session(global)
@@ -153,7 +156,7 @@ struct RoleRevokePermission: AsyncParsableCommand {
 
   func run() async throws {
     guard words.count >= 2 else {
-      throw Failure.badArguments(
+      throw Failure.usage(
         "role revoke-permission command requires role name and key [endkey] as its argument")
     }
     let keys = try range.selection(words.dropFirst())

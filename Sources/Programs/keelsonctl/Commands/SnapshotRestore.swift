@@ -42,6 +42,11 @@ struct SnapshotRestore: AsyncParsableCommand {
     completion: .file())
   var words: [String] = []
 
+  /// The flag that such a path has in other commands.
+  @Option(help: .hidden) var snapshot: String?
+
+  mutating func validate() { words += [snapshot].compactMap(\.self) }
+
   @OptionGroup var member: RestoredMemberOptions
 
   @Option(

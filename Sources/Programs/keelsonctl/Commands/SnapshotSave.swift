@@ -18,6 +18,11 @@ struct SnapshotSave: AsyncParsableCommand {
   @Argument(help: ArgumentHelp("The file.", valueName: "filename"), completion: .file())
   var words: [String] = []
 
+  /// The flag that such a path has in other commands.
+  @Option(help: .hidden) var out: String?
+
+  mutating func validate() { words += [out].compactMap(\.self) }
+
   /// Removed flags, which are parsed in order to name their successor.
   @Option(help: .hidden) var backupDir: String?
   @Option(help: .hidden) var backupRetention: String?
@@ -50,7 +55,7 @@ struct SnapshotSave: AsyncParsableCommand {
       }
     } catch {
       meter.clear()
-      throw Failure(error.code == .file ? .inputOutput : .interrupted, error.message)
+      throw Failure(error.code == .file ? .inputOutput : .interrupted, error.message, cause: error)
     }
     meter.clear()
     do throws(SnapshotError) { _ = try SnapshotReader(FileAccess(path: path)) } catch {

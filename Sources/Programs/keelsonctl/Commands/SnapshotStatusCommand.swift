@@ -13,6 +13,11 @@ struct SnapshotStatusCommand: AsyncParsableCommand {
   @Argument(help: ArgumentHelp("The file.", valueName: "filename"), completion: .file())
   var words: [String] = []
 
+  /// The flag that such a path has in other commands.
+  @Option(help: .hidden) var snapshot: String?
+
+  mutating func validate() { words += [snapshot].compactMap(\.self) }
+
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {

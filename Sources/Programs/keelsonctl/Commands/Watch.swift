@@ -25,10 +25,6 @@ struct WatchArguments: ParsableArguments {
   @Argument(help: "The first key after the range.")
   var rangeEnd: String?
 
-  /// Catches a surplus argument in order to reject it: the parser allows no array argument before `command`.
-  @Argument(help: .hidden)
-  var excess: String?
-
   @Argument(
     parsing: .postTerminator,
     help: ArgumentHelp("A command that runs for each event.", valueName: "command"))
@@ -41,7 +37,6 @@ struct WatchArguments: ParsableArguments {
   /// Builds the watch request. `environment` supplies the key if no argument does.
   func request(environment: [String: String] = [:]) throws(Failure) -> WatchRequest {
     var words = words
-    if excess != nil { throw .badArguments(Self.usage) }
     if let key = environment["KEELSONCTL_WATCH_KEY"] ?? environment["ETCDCTL_WATCH_KEY"],
       !key.isEmpty
     {
@@ -51,7 +46,7 @@ struct WatchArguments: ParsableArguments {
       if let end, !end.isEmpty { words.append(end) }
     }
     guard let key = words.first.map(ArgumentText.bytes), words.count <= 2 else {
-      throw .badArguments(Self.usage)
+      throw .usage(Self.usage)
     }
     let keys: KeySelection
     if words.count == 2 {

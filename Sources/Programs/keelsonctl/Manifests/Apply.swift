@@ -11,14 +11,11 @@ struct Apply: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "apply",
     abstract: "Applies Kubernetes manifests, all or nothing if you wish.",
-    usage: "keelsonctl kube apply [options] -f <file|folder|->",
+    usage: "\(Invocation.kube) apply [options] -f <file|folder|->",
     discussion: """
       The order of the objects in the files does not matter. If some have errors, the exit code is \
       1, and the others are written, unless --atomic is given. A member checks each object against \
       the rights of the kubeconfig's user, admission and quotas.
-
-      With the etcd API, which is used unless --kubeconfig is given, the objects are written \
-      directly, with the same defaults and validation.
 
       An object that already exists is merged as by kubectl. Fields in the manifest get its \
       values. Fields that were in the manifest last time, and are not in it now, are removed. All \
@@ -31,11 +28,15 @@ struct Apply: AsyncParsableCommand {
       The annotations keelson.dev/keep, replace, create-once and ignore-fields set rules for \
       single objects.
       """,
+    etcdAPINote: """
+      With the etcd API, which is used unless --kubeconfig is given, the objects are written \
+      directly, with the same defaults and validation.
+      """,
     examples: [
-      "keelsonctl kube apply -f shop.yaml",
-      "keelsonctl kube apply -R -f manifests/ --applyset shop --prune",
-      "keelsonctl kube apply -k overlays/production --applyset shop --prune --wait",
-      "helm template shop ./chart | keelsonctl kube apply -f -",
+      "\(Invocation.kube) apply -f shop.yaml",
+      "\(Invocation.kube) apply -R -f manifests/ --applyset shop --prune",
+      "\(Invocation.kube) apply -k overlays/production --applyset shop --prune --wait",
+      "helm template shop ./chart | \(Invocation.kube) apply -f -",
     ])
 
   @OptionGroup var input: InputOptions
@@ -76,7 +77,7 @@ struct Apply: AsyncParsableCommand {
 
     let files = try input.files(for: "apply")
     let suffix = dryRun ? " (dry run)" : ""
-    let target = try await server.open(global, for: dryRun ? nil : .unconfirmed)
+    let target = try await server.open(global, toWrite: !dryRun)
     try await input.skippedSubfolders(for: "apply", besides: files)?
       .check(applying: files, query, to: target)
 

@@ -11,7 +11,7 @@ struct ApplySetCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "applyset",
     abstract: "Lists, inspects and deletes apply sets.",
-    examples: ["keelsonctl kube applyset list -A", "keelsonctl kube applyset status shop"],
+    examples: ["\(Invocation.kube) applyset list -A", "\(Invocation.kube) applyset status shop"],
     subcommands: [ApplySetList.self, ApplySetStatus.self, ApplySetDelete.self])
 }
 
@@ -30,12 +30,11 @@ struct ApplySetOptions: ParsableArguments {
 
   @OptionGroup var server: ServerOptions
 
-  func open(_ global: ConnectionOptions, for change: Change? = nil) async throws -> any ObjectSource
-  {
+  func open(_ global: ConnectionOptions, toWrite: Bool = false) async throws -> any ObjectSource {
     if let output, output != "json" {
       throw Failure(.badFeature, "unsupported output format \"\(output)\": there is only json")
     }
-    return try await server.open(global, for: change)
+    return try await server.open(global, toWrite: toWrite)
   }
 
   func sets(in source: any ObjectSource) async throws -> [Value] {
@@ -83,8 +82,8 @@ struct ApplySetList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list",
     abstract: "Lists apply sets, with their last versions.",
-    usage: "keelsonctl kube applyset list [options]",
-    examples: ["keelsonctl kube applyset list -A"])
+    usage: "\(Invocation.kube) applyset list [options]",
+    examples: ["\(Invocation.kube) applyset list -A"])
 
   @OptionGroup var options: ApplySetOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions
@@ -103,8 +102,8 @@ struct ApplySetStatus: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "status",
     abstract: "Shows a set's version, and each member's readiness and drift.",
-    usage: "keelsonctl kube applyset status [options] <name>",
-    examples: ["keelsonctl kube applyset status shop -o json"])
+    usage: "\(Invocation.kube) applyset status [options] <name>",
+    examples: ["\(Invocation.kube) applyset status shop -o json"])
 
   @OptionGroup var applySet: ApplySetName
 
@@ -166,12 +165,12 @@ struct ApplySetDelete: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "delete",
     abstract: "Prunes all members of a set and deletes it, all or nothing.",
-    usage: "keelsonctl kube applyset delete [options] <name>",
+    usage: "\(Invocation.kube) applyset delete [options] <name>",
     discussion: """
       It shows what it would delete, and asks. What --prune would keep stays, and leaves the set. \
       The set's versions are deleted too, so no rollback can undo this. No deletion hook runs.
       """,
-    examples: ["keelsonctl kube applyset delete shop --dry-run"])
+    examples: ["\(Invocation.kube) applyset delete shop --dry-run"])
 
   @OptionGroup var applySet: ApplySetName
 
@@ -192,7 +191,7 @@ struct ApplySetDelete: AsyncParsableCommand {
     if options.output != nil, !yes, !dryRun {
       throw Failure.badArguments("--output needs --yes or --dry-run")
     }
-    let target = try await options.open(global, for: dryRun ? nil : yes ? .confirmed : .unconfirmed)
+    let target = try await options.open(global, toWrite: !dryRun)
     var query = try await options.query(for: name, in: target)
     // An apply while the user reads the preview must not be deleted unseen.
     let current = try await target.versions(query).last?.number ?? 0

@@ -5,11 +5,15 @@ internal import KeelsonPrimitives
 
 /// The result of `diff`, `validate` or `status` that has exit code 1. Their failures have exit code 2.
 struct CheckFailed: Error {
-  static let commands = ["diff", "validate", "status"]
-
-  /// A wrong command line must not exit with 1 where CI takes that for findings.
-  static func status(_ usual: Int32, ofUnparsed arguments: [String]) -> Int32 {
-    arguments.contains("check-access") ? ExitStatus.badArguments.rawValue : usual
+  /// Returns the exit code of a failure, which must not be 1 where CI takes that for findings.
+  static func status(_ usual: Int32, of arguments: ArgumentList, isParsed: Bool) -> Int32 {
+    // The name also counts if the user has left out `kube`.
+    let words = arguments.path.names + arguments.words
+    switch words.first == "kube" ? words.dropFirst().first : words.first {
+    case "diff", "validate", "status": return 2
+    case "check-access" where !isParsed: return ExitStatus.badArguments.rawValue
+    default: return usual
+    }
   }
 }
 
@@ -17,7 +21,7 @@ struct Diff: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "diff",
     abstract: "Shows what applying Kubernetes manifests would change.",
-    usage: "keelsonctl kube diff [options] -f <file|folder|->",
+    usage: "\(Invocation.kube) diff [options] -f <file|folder|->",
     discussion: """
       It makes the same plan as 'apply', and writes nothing. The values of Secrets are hidden. If \
       roles or bindings change, comments at the end say who becomes cluster-admin or can newly \
@@ -25,8 +29,8 @@ struct Diff: AsyncParsableCommand {
       with kubectl, the exit code is 0 without differences, 1 with some, and 2 after an error.
       """,
     examples: [
-      "keelsonctl kube diff -R -f manifests/ --applyset shop --prune",
-      "keelsonctl kube diff -f shop.yaml --snapshot yesterday.db",
+      "\(Invocation.kube) diff -R -f manifests/ --applyset shop --prune",
+      "\(Invocation.kube) diff -f shop.yaml --snapshot yesterday.db",
     ])
 
   @OptionGroup var input: InputOptions

@@ -53,7 +53,10 @@ extension Failure {
   }
 
   init(searching failure: ManifestSearch.Failure) {
-    self.init(failure.isInputOutput ? .inputOutput : .error, failure.message)
+    let advice: Advice = "Check the path. For manifests in subfolders, add -R."
+    self.init(
+      failure.isInputOutput ? .inputOutput : .error, failure.message, cause: failure,
+      advice: failure.isEmptyFolder ? advice : nil)
   }
 }
 

@@ -1,10 +1,13 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonClient
 internal import KeelsonDocuments
 internal import KeelsonManifests
 internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonRequests
+internal import KeelsonSourceClients
+internal import KeelsonStoredObjects
 
 extension AtomicRequest {
   /// Parses the parameters that a command's flags have produced.
@@ -44,12 +47,29 @@ extension ObjectSource {
     try await reporting(query) { try await applySets(query) }
   }
 
+  /// Returns why the etcd API cannot be reached, if so. A plan reports that as an internal error.
+  private func connectionError(behind error: APIError) async -> (any Error)? {
+    guard error.code == 500, let store = (self as? StoreSource)?.store as? KeelsonStore else {
+      return nil
+    }
+    do { _ = try await store.client.isServing(timeout: .after(.seconds(1))) } catch {
+      return error.code == .connectionFailed ? error : nil
+    }
+    return nil
+  }
+
   private func reporting<Result>(_ query: Query, _ body: () async throws -> Result) async throws
     -> Result
   {
     _ = try AtomicRequest(flags: query)
     do { return try await body() } catch let error as APIError {
-      throw Failure(.error, TerminalText.printable(error.message))
+      let advice: Advice? = error.reason == "NotFound" ? .missingSet : nil
+      throw Failure(
+        .error, String(TerminalText.printable(error.message)),
+        cause: await connectionError(behind: error) ?? error, advice: advice)
+    } catch let error as SourceFailure where error.reason == "NotFound" {
+      // A missing object of the set is part of the result, so this is the set itself.
+      throw Failure(.error, error.description, cause: error, advice: .missingSet)
     } catch let error as SourceError { throw Failure(.inputOutput, error.message) }
   }
 }

@@ -43,7 +43,7 @@ struct PruneOptions: ParsableArguments {
     if let selector {
       if applyset != nil { throw .badArguments("--applyset takes the place of --selector") }
       do throws(SelectionError) { _ = try LabelSelector(ByteString(selector)) } catch {
-        throw .badArguments("--selector: \(error.message)")
+        throw Failure(.badArguments, "--selector: \(error.message)", advice: .labelSelector)
       }
     }
     return [

@@ -8,15 +8,15 @@ struct Rollback: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "rollback",
     abstract: "Returns an apply set to an earlier version, all or nothing.",
-    usage: "keelsonctl kube rollback [options] <name>",
+    usage: "\(Invocation.kube) rollback [options] <name>",
     discussion: """
       It shows a diff, asks, applies that version's manifests, and prunes the objects that the set has \
       created since. The result is a new version, so a second rollback undoes the first. Ten \
       versions are kept, and the last one that did not fail is always among them.
       """,
     examples: [
-      "keelsonctl kube rollback shop --list",
-      "keelsonctl kube rollback shop --to 3",
+      "\(Invocation.kube) rollback shop --list",
+      "\(Invocation.kube) rollback shop --to 3",
     ])
 
   @OptionGroup var set: ApplySetName
@@ -58,7 +58,7 @@ struct Rollback: AsyncParsableCommand {
     var query = ["applySet": applyset, "pruneContents": "\(pruneContents)"]
     query["namespace"] = namespace
     let target = try await server.open(
-      global, for: list || dryRun ? nil : yes ? .confirmed : .unconfirmed)
+      global, toWrite: !(list || dryRun))
     let versions = try await target.versions(query)
     guard let current = versions.last?.number else {
       throw Failure(

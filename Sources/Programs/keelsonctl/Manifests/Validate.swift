@@ -14,7 +14,7 @@ struct Validate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "validate",
     abstract: "Validates Kubernetes manifests without a server.",
-    usage: "keelsonctl kube validate [options] -f <file|folder|->",
+    usage: "\(Invocation.kube) validate [options] -f <file|folder|->",
     discussion: """
       It runs the server's own code: schemas, defaults, the rules of each kind, CRDs with their \
       CEL rules, LimitRanges, Pod Security and admission policies. Service accounts and \
@@ -27,9 +27,9 @@ struct Validate: AsyncParsableCommand {
       The exit code is 0 if all objects are valid, 1 if some are not, and 2 if it could not run.
       """,
     examples: [
-      "keelsonctl kube validate -R -f manifests/ --with crds/",
-      "keelsonctl kube validate -R -f . --schema-location ../CRDs-catalog",
-      "helm template shop ./chart | keelsonctl kube validate -f - -o junit",
+      "\(Invocation.kube) validate -R -f manifests/ --with crds/",
+      "\(Invocation.kube) validate -R -f . --schema-location ../CRDs-catalog",
+      "helm template shop ./chart | \(Invocation.kube) validate -f - -o junit",
     ])
 
   @OptionGroup var input: InputOptions

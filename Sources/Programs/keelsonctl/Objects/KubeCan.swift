@@ -11,22 +11,23 @@ struct KubeCan: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "can",
     abstract: "Checks whether a user of the Kubernetes API is authorized for an action, and why.",
-    usage: "keelsonctl kube can [options] <user> <verb> <resource>[/<name>] | <path>",
+    usage: "\(Invocation.kube) can [options] <user> <verb> <resource>[/<name>] | <path>",
     discussion: """
       The command evaluates RBAC and the Node authorizer, as the Kubernetes API does. The command \
       shows what allows the request, or says what is missing. The exit code is 0 for yes and 1 for \
       no, as in 'kubectl auth can-i'.
-
+      """,
+    etcdAPINote: """
       With the etcd API, the user's groups are by default those of the valid certificates that \
       'kube users' lists. The Kubernetes API does not show those, so there the command says \
       unknown in place of no, unless you give --group.
       """,
     examples: [
-      "keelsonctl kube can ann create deployments -n shop",
-      "keelsonctl kube can bob get pods/web --subresource log --group staff",
-      "keelsonctl kube can system:serviceaccount:shop:backup list secrets -A",
-      "keelsonctl kube can eve get /metrics",
-      "keelsonctl kube can system:node:n1 get secrets/a -n shop --group system:nodes",
+      "\(Invocation.kube) can ann create deployments -n shop",
+      "\(Invocation.kube) can bob get pods/web --subresource log --group staff",
+      "\(Invocation.kube) can system:serviceaccount:shop:backup list secrets -A",
+      "\(Invocation.kube) can eve get /metrics",
+      "\(Invocation.kube) can system:node:n1 get secrets/a -n shop --group system:nodes",
     ])
 
   @OptionGroup var scope: NamespaceOptions
@@ -47,7 +48,7 @@ struct KubeCan: AsyncParsableCommand {
   func run() async throws {
     guard words.count == 3, words.allSatisfy({ !$0.isEmpty }) else {
       throw Failure.badArguments(
-        "kube can command requires a user, a verb, and a resource or a path")
+        "can command requires a user, a verb, and a resource or a path")
     }
     try scope.check()
     let source = try await source.open(global, or: manifests, in: scope.namespace)

@@ -71,11 +71,11 @@ struct KubeDelete: AsyncParsableCommand {
   func run() async throws {
     let filter = try selectors.filter()
     try scope.check()
-    let store = try await KeelsonStore(global, encryption.keys(), for: dryRun ? nil : .unconfirmed)
+    let store = try await KeelsonStore(global, encryption.keys(), toWrite: !dryRun)
     var deletion = ObjectDeletion(in: store, now: { WallClock.seconds })
     deletion.isDryRun = dryRun
     deletion.isForced = force
-    var failures: [String] = []
+    var failures: [Failure] = []
     var count = 0
     if !filename.isEmpty {
       guard words.isEmpty, !all, filter.isEmpty else {
@@ -106,13 +106,15 @@ struct KubeDelete: AsyncParsableCommand {
         }.require()
       }
     }
-    guard failures.isEmpty else { throw Failure(.error, failures.joined(separator: "\n")) }
+    if let last = failures.last {
+      throw Failure(.error, failures.map(\.message).joined(separator: "\n"), advice: last.advice)
+    }
     if count == 0 { Output.writeError("No resources found\n") }
   }
 
   private func delete(
     _ target: Target, _ deletion: ObjectDeletion<KeelsonStore>, in store: KeelsonStore,
-    _ failures: inout [String]
+    _ failures: inout [Failure]
   ) async throws {
     let warning = await applySetWarning(about: target, in: store)
     let outcome = try await deletion.delete(
@@ -140,9 +142,12 @@ struct KubeDelete: AsyncParsableCommand {
           + "\(suffix)\n")
     case .absent:
       if !ignoreNotFound {
-        failures.append("\(target.type.qualifiedName) \"\(target.name)\" not found")
+        failures.append(
+          Failure(
+            .error, "\(target.type.qualifiedName) \"\(target.name)\" not found",
+            advice: .missingObject()))
       }
-    case .rejected(let reason): failures.append("\(title): \(reason)")
+    case .rejected(let reason): failures.append(Failure(.error, "\(title): \(reason)"))
     }
   }
 
@@ -160,7 +165,7 @@ struct KubeDelete: AsyncParsableCommand {
   /// Returns the objects in the manifests, with namespaces last so that their contents are deleted first. Unknown kinds
   /// are added to `failures`.
   private func targets(
-    ofFilesIn store: KeelsonStore, _ failures: inout [String]
+    ofFilesIn store: KeelsonStore, _ failures: inout [Failure]
   ) async throws -> [Target] {
     let names = filename.flatMap { $0.split(separator: ",").map(String.init) }
     var table = ResourceTable.kubernetes
@@ -177,10 +182,12 @@ struct KubeDelete: AsyncParsableCommand {
       }
       guard let type else {
         failures.append(
-          "\(identity.place): "
-            + String(
-              table.errorMessage(
-                apiVersion: ByteString(identity.apiVersion), kind: ByteString(identity.kind))))
+          Failure(
+            .error,
+            "\(identity.place): "
+              + String(
+                table.errorMessage(
+                  apiVersion: ByteString(identity.apiVersion), kind: ByteString(identity.kind)))))
         continue
       }
       let namespace = identity.namespace ?? scope.namespace ?? "default"
@@ -207,8 +214,15 @@ struct ManifestIdentity {
   static func all(
     in names: [String], isRecursive: Bool
   ) throws(Failure) -> [ManifestIdentity] {
+    let files: [any ManifestFile]
+    do { files = try ManifestFiles.find(names, isRecursive: isRecursive) } catch {
+      // `delete -R` in the wrong folder would delete the objects of a whole repository.
+      let advice: Advice? = error.advice == nil ? nil : "Check the path."
+      throw Failure(error.status, error.message, advice: advice)
+    }
+
     var identities: [ManifestIdentity] = []
-    for file in try ManifestFiles.find(names, isRecursive: isRecursive) {
+    for file in files {
       do {
         var reader = DocumentReader(try file.open())
         while let node = try reader.next() {

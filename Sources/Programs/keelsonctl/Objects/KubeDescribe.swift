@@ -12,14 +12,14 @@ struct KubeDescribe: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "describe",
     abstract: "Shows objects in detail, with the events about them.",
-    usage: "keelsonctl kube describe [options] <kind>[,<kind>] [<name> ...] | <kind>/<name> ...",
+    usage: "\(Invocation.kube) describe [options] <kind>[,<kind>] [<name> ...] | <kind>/<name> ...",
     discussion: """
       If no object has exactly this name, the command describes all objects whose names begin \
       with it. For secrets it shows only how long the values are.
       """,
     examples: [
-      "keelsonctl kube describe pod web-0 -n shop",
-      "keelsonctl kube describe nodes -l node-role.kubernetes.io/worker",
+      "\(Invocation.kube) describe pod web-0 -n shop",
+      "\(Invocation.kube) describe nodes -l node-role.kubernetes.io/worker",
     ])
 
   @OptionGroup var scope: NamespaceOptions
@@ -78,7 +78,9 @@ struct KubeDescribe: AsyncParsableCommand {
         if count == before { missing.append("\(request.type.qualifiedName) \"\(name)\" not found") }
       }
     }
-    guard missing.isEmpty else { throw Failure(.error, missing.joined(separator: "\n")) }
+    guard missing.isEmpty else {
+      throw Failure(.error, missing.joined(separator: "\n"), advice: .missingObject())
+    }
     if count == 0 { Output.writeError("No resources found\n") }
   }
 }

@@ -10,15 +10,15 @@ struct KubeEncode: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "encode",
     abstract: "Converts an object to the format in which a kube-apiserver stores it.",
-    usage: "keelsonctl kube encode [options] < object",
+    usage: "\(Invocation.kube) encode [options] < object",
     discussion: """
       The command reads YAML or JSON, and writes to standard output: built-in kinds as protobuf, \
-      all others as JSON. It does not add default values; keelsonctl kube apply does that. Unknown \
+      all others as JSON. It does not add default values; \(Invocation.kube) apply does that. Unknown \
       fields are errors, unless you set --drop-unknown.
       """,
     examples: [
-      "keelsonctl kube encode -f pod.yaml > pod.bin",
-      "keelsonctl kube encode -f pod.yaml -o json",
+      "\(Invocation.kube) encode -f pod.yaml > pod.bin",
+      "\(Invocation.kube) encode -f pod.yaml -o json",
     ])
 
   @Option(
@@ -41,12 +41,12 @@ struct KubeEncode: AsyncParsableCommand {
 
   func run() async throws {
     guard words.count <= (filename == "-" ? 1 : 0) else {
-      throw Failure.badArguments("kube encode command takes one file")
+      throw Failure.badArguments("encode command takes one file")
     }
     let filename = words.first ?? filename
     guard output == "storage" || ObjectCodec.Form(rawValue: ByteString(output)) != nil else {
       throw Failure(
-        .badFeature, "kube encode writes storage, protobuf or json, not \"\(output)\"")
+        .badFeature, "encode writes storage, protobuf or json, not \"\(output)\"")
     }
     let object = try readObject()
     let encoded: ObjectCodec.Encoded
@@ -83,7 +83,7 @@ struct KubeEncode: AsyncParsableCommand {
   /// Reads the file, which must contain exactly one object.
   private func readObject() throws(Failure) -> Value {
     guard let file = try ManifestFiles.find([filename], isRecursive: false).first else {
-      throw .badArguments("kube encode command needs one file")
+      throw .badArguments("encode command needs one file")
     }
     var objects: [Value] = []
     do {

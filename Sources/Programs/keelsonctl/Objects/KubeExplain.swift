@@ -9,15 +9,15 @@ struct KubeExplain: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "explain",
     abstract: "Shows the fields of a kind, with their types.",
-    usage: "keelsonctl kube explain [options] <kind>[.<field>[.<field> ...]]",
+    usage: "\(Invocation.kube) explain [options] <kind>[.<field>[.<field> ...]]",
     discussion: """
       It also shows required fields, allowed values, default values, and the keys by which lists \
       are merged. The fields that are used most have a description. For Kubernetes' own kinds it \
       needs no server.
       """,
     examples: [
-      "keelsonctl kube explain pod.spec.containers",
-      "keelsonctl kube explain hpa --api-version autoscaling/v1 --recursive",
+      "\(Invocation.kube) explain pod.spec.containers",
+      "\(Invocation.kube) explain hpa --api-version autoscaling/v1 --recursive",
     ])
 
   @Flag(name: [.customShort("R"), .long], help: "Also show the fields inside fields.")
@@ -33,7 +33,7 @@ struct KubeExplain: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    try words.require(count: 1, or: "kube explain command needs one kind, such as pods.spec")
+    try words.require(count: 1, or: "explain command needs one kind, such as pods.spec")
     var table = ResourceTable.kubernetes
     var found = Self.split(words[0], table)
     if found == nil {
@@ -42,7 +42,7 @@ struct KubeExplain: AsyncParsableCommand {
     }
     guard let (type, path) = found else {
       let kind = words[0].split(separator: ".").first.map(String.init) ?? words[0]
-      throw Failure(.error, table.errorMessage(word: ByteString(kind)))
+      throw Failure.unknownKind(kind, in: table)
     }
     do throws(SelectionError) {
       let explanation = try FieldExplanation(

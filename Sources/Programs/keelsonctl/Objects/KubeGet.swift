@@ -13,23 +13,25 @@ struct KubeGet: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "get",
     abstract: "Shows objects as they are, or as they were.",
-    usage: "keelsonctl kube get [options] <kind>[,<kind>] [<name> ...] | <kind>/<name> ... | all",
+    usage:
+      "\(Invocation.kube) get [options] <kind>[,<kind>] [<name> ...] | <kind>/<name> ... | all",
     discussion: """
       You can write a kind in the plural, in the singular, or with its short name. If the name is \
       not unique, add .group. 'all' and other categories mean several kinds. All objects are read \
       at one revision. Encrypted objects are listed, but their content is not shown.
-
+      """,
+    etcdAPINote: """
       With the etcd API, -w shows the objects, and then every change until you press Ctrl-C. After \
       a lost connection it continues by itself.
       """,
     examples: [
-      "keelsonctl kube get deployments,services -n shop",
-      "keelsonctl kube get pods -A -l 'app in (web,db)' -o wide",
-      "keelsonctl kube get pods --field-selector status.phase!=Running",
-      "keelsonctl kube get configmap/settings -o yaml --revision 1200",
-      "keelsonctl kube get all -n shop --at 10m",
-      "keelsonctl kube get nodes -o jsonpath='{.items[*].metadata.name}'",
-      "keelsonctl kube get pods -o custom-columns=NODE:.spec.nodeName",
+      "\(Invocation.kube) get deployments,services -n shop",
+      "\(Invocation.kube) get pods -A -l 'app in (web,db)' -o wide",
+      "\(Invocation.kube) get pods --field-selector status.phase!=Running",
+      "\(Invocation.kube) get configmap/settings -o yaml --revision 1200",
+      "\(Invocation.kube) get all -n shop --at 10m",
+      "\(Invocation.kube) get nodes -o jsonpath='{.items[*].metadata.name}'",
+      "\(Invocation.kube) get pods -o custom-columns=NODE:.spec.nodeName",
     ])
 
   @OptionGroup var scope: NamespaceOptions
@@ -182,7 +184,7 @@ struct KubeGet: AsyncParsableCommand {
       Output.writeError("\(counted(leftOut, "object")) cannot be read, so no selector matches\n")
     }
     guard missing.isEmpty || ignoreNotFound else {
-      throw Failure(.error, missing.joined(separator: "\n"))
+      throw Failure(.error, missing.joined(separator: "\n"), advice: .missingObject())
     }
     if printer.unreadable > 0 || leftOut > 0 || lacksUnreadable { throw Failure(.error, "") }
     if printer.count == 0, printer.isTable, !ignoreNotFound {

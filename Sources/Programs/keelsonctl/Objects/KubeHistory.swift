@@ -19,8 +19,8 @@ struct KubeHistory: AsyncParsableCommand {
     commandName: "history",
     abstract: "Shows who has changed an object or the store, when, and how.",
     usage: """
-      keelsonctl kube history [options] <kind> <name> | <kind>/<name>
-      keelsonctl kube history [options] [<kind>] --since <time> | --user <name> | --people
+      \(Invocation.kube) history [options] <kind> <name> | <kind>/<name>
+      \(Invocation.kube) history [options] [<kind>] --since <time> | --user <name> | --people
       """,
     discussion: """
       For an object, the command shows all versions since the last compaction, the oldest first, \
@@ -32,11 +32,11 @@ struct KubeHistory: AsyncParsableCommand {
       --people shows what people and their tools did, and only counts the work of controllers.
       """,
     examples: [
-      "keelsonctl kube history deployment web -n shop",
-      "keelsonctl kube history deploy/web -o table",
-      "keelsonctl kube history --since 1h --people",
-      "keelsonctl kube history --since 1h --user ann",
-      "keelsonctl kube get deploy/web -o yaml --revision 1200",
+      "\(Invocation.kube) history deployment web -n shop",
+      "\(Invocation.kube) history deploy/web -o table",
+      "\(Invocation.kube) history --since 1h --people",
+      "\(Invocation.kube) history --since 1h --user ann",
+      "\(Invocation.kube) get deploy/web -o yaml --revision 1200",
     ])
 
   /// The number of changes at which a list ends.
@@ -101,7 +101,7 @@ struct KubeHistory: AsyncParsableCommand {
     let source = try await open(global, since: selection.since)
     let query = try await KubeQuery(words, command: "history", in: source)
     guard query.isOne, let request = query.requests.first, let name = request.names.first else {
-      throw Failure.badArguments("kube history command needs the kind and the name of one object")
+      throw Failure.badArguments("history command needs the kind and the name of one object")
     }
     let type = request.type
     let object = ObjectReference(
@@ -125,7 +125,8 @@ struct KubeHistory: AsyncParsableCommand {
       let limit = ", and the history has no trace of it. It \(gaps.reach.predicate)\(gaps.hint)"
       throw Failure(
         .error,
-        "\(type.qualifiedName) \"\(name)\" not found" + (compacted == .zero ? "" : limit) + similar)
+        "\(type.qualifiedName) \"\(name)\" not found" + (compacted == .zero ? "" : limit) + similar,
+        advice: similar.isEmpty ? .missingObject(listing: "history") : nil)
     }
     if printer.count == 0 {
       var scope = selection
@@ -190,7 +191,7 @@ struct KubeHistory: AsyncParsableCommand {
     }
     guard selection.author != nil || since != nil || until != nil || people else {
       throw Failure.badArguments(
-        "kube history command needs the kind and the name of one object, --since, --user or --people"
+        "history command needs the kind and the name of one object, --since, --user or --people"
       )
     }
     guard output ?? "table" == "table",
@@ -205,7 +206,7 @@ struct KubeHistory: AsyncParsableCommand {
     if !words.isEmpty {
       let requests = try await KubeQuery(words, command: "history", in: source).requests
       guard requests.count == 1 else {
-        throw Failure.badArguments("kube history command takes one kind")
+        throw Failure.badArguments("history command takes one kind")
       }
       selection.type = requests[0].type
     }

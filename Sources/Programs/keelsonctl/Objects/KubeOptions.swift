@@ -43,7 +43,7 @@ struct KubeUserArgument: ParsableArguments {
   /// Returns the single user name argument. `command` is the command's name for the error message.
   func name(for command: String) throws(Failure) -> String {
     guard words.count == 1, let name = words.first, !name.isEmpty else {
-      throw .badArguments("kube \(command) command requires one user")
+      throw .badArguments("\(command) command requires one user")
     }
     return name
   }
@@ -63,16 +63,24 @@ struct SelectorOptions: ParsableArguments {
   var isEmpty: Bool { selector == nil && fieldSelector == nil }
 
   func filter() throws(Failure) -> ObjectFilter {
+    let labels = try selector.map(LabelSelector.init(flag:))
     do throws(SelectionError) {
       return ObjectFilter(
-        labels: try selector.map { (text) throws(SelectionError) in
-          try LabelSelector(ByteString(text))
-        },
+        labels: labels,
         fields: try fieldSelector.map { (text) throws(SelectionError) in
           try FieldSelector(ByteString(text))
         })
     } catch {
       throw .badArguments(String(error.message))
+    }
+  }
+}
+
+extension LabelSelector {
+  /// Parses the value of `--selector`.
+  init(flag text: String) throws(Failure) {
+    do throws(SelectionError) { try self.init(ByteString(text)) } catch {
+      throw Failure(.badArguments, String(error.message), cause: error, advice: .labelSelector)
     }
   }
 }
@@ -149,7 +157,7 @@ struct KubeQuery {
       }
       let members = table.types.filter { $0.categories.contains(ByteString(kind).lowercased()) }
       guard !members.isEmpty else {
-        throw Failure(.error, table.errorMessage(word: ByteString(kind)))
+        throw Failure.unknownKind(kind, in: table)
       }
       guard names.isEmpty else {
         throw .badArguments("\"\(kind)\" stands for several kinds: an object is named with its own")
@@ -172,7 +180,7 @@ struct KubeQuery {
         throw .badArguments("names cannot be combined with --all-namespaces")
       }
     } else if !all, filter.isEmpty {
-      throw .badArguments("kube \(command) command needs names, a selector, or --all")
+      throw .badArguments("\(command) command needs names, a selector, or --all")
     }
     for request in requests { try filter.check(request.type, table.schema) }
   }
@@ -180,7 +188,7 @@ struct KubeQuery {
   private static func split(
     _ words: [String], command: String
   ) throws(Failure) -> [(kind: String, names: [String])] {
-    let needsKind = Failure.badArguments("kube \(command) command needs a kind, such as pods")
+    let needsKind = Failure.badArguments("\(command) command needs a kind, such as pods")
     guard let first = words.first else { throw needsKind }
     guard words.contains(where: { $0.contains("/") }) else {
       let kinds = first.split(separator: ",").map(String.init)

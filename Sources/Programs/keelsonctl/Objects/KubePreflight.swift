@@ -32,6 +32,8 @@ struct KubePreflight: AsyncParsableCommand {
     valueName: "file", help: "Read this snapshot file instead of a store.", completion: .file())
   var snapshot: String?
 
+  @Argument(help: .hidden, completion: .file()) var paths: [String] = []
+
   @Option(
     valueName: "file", help: "Also translate the flags in this static pod of kube-apiserver.",
     completion: .file())
@@ -45,7 +47,8 @@ struct KubePreflight: AsyncParsableCommand {
 
   private static let reportBytes = 4 << 20
 
-  func run() async throws {
+  mutating func run() async throws {
+    snapshot = try paths.path(or: snapshot, of: "--snapshot")
     let flagProblems = try apiserverManifest.map(reportFlags) ?? 0
     let keys = try encryption.keys()
     var preflight = Preflight(quotaBytes: ReplicaLimits.quotaBytes)

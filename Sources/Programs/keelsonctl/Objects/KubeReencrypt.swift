@@ -53,7 +53,7 @@ struct KubeReencrypt: AsyncParsableCommand {
     }
     let hasTarget = archive.target != nil || ArchiveOptions.configuredTarget != nil
     var target = hasTarget ? try archive.open() : nil
-    let store = try await KeelsonStore(global, keys, for: .unconfirmed)
+    let store = try await KeelsonStore(global, keys, toWrite: true)
     do {
       let failures = try await Reencryption(in: store, isDryRun: dryRun).run()
       var usage = KeyUsage(keys)

@@ -9,13 +9,13 @@ struct KubeResources: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "api-resources",
     abstract: "Lists the resource types, including custom resources.",
-    usage: "keelsonctl kube api-resources [options]",
+    usage: "\(Invocation.kube) api-resources [options]",
     discussion: """
       Kinds that are never stored, such as TokenReview, are left out.
       """,
     examples: [
-      "keelsonctl kube api-resources --namespaced --api-group apps -o wide",
-      "keelsonctl kube api-resources --verbs list,watch -o name",
+      "\(Invocation.kube) api-resources --namespaced --api-group apps -o wide",
+      "\(Invocation.kube) api-resources --verbs list,watch -o name",
     ])
 
   @Option(
@@ -52,7 +52,7 @@ struct KubeResources: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    try words.require(count: 0, or: "kube api-resources command accepts no arguments")
+    try words.require(count: 0, or: "api-resources command accepts no arguments")
     guard ["table", "wide", "name"].contains(output) else {
       throw Failure(
         .badFeature, "unsupported output format \"\(output)\": there are table, wide, name")

@@ -15,7 +15,8 @@ struct KubeUser: AsyncParsableCommand {
       cluster-admin, as edit does in a namespace whose Pod Security level allows privileged pods.
 
       Through the Kubernetes API, it creates and approves a CertificateSigningRequest.
-
+      """,
+    etcdAPINote: """
       With the etcd API, it signs the certificate itself, which only root can do if authentication \
       is enabled. '\(Invocation.kube) revoke' revokes a certificate before it expires.
       """,
@@ -83,7 +84,7 @@ struct KubeUser: AsyncParsableCommand {
     }
     let session = try Session(global)
     let store = try await KeelsonStore(
-      session, cluster.encryption.keys(), for: changesObjects ? .unconfirmed : nil)
+      session, cluster.encryption.keys(), toWrite: changesObjects)
     return try await StoreEnrollment(
       store, at: session.settings.endpoints.first ?? "", signing.files, server: server,
       planning: .local)

@@ -41,15 +41,6 @@ enum ObjectCommands {
     "preflight",
   ]
 
-  /// Without `kube`, these words could also mean a command for keys, leases or etcd's users.
-  private static let ambiguous: Set<String> = ["get", "user", "delete", "revoke"]
-
-  static func named(_ name: String) -> (any ParsableCommand.Type)? {
-    all.first { $0._commandName == name }
-  }
-
-  /// Returns the command that a word means if the user has left out `kube`.
-  static func implied(by word: String) -> (any ParsableCommand.Type)? {
-    ambiguous.contains(word) ? nil : named(word)
-  }
+  /// The commands that also work without `kube`. The pre-commit hook runs `keelsonctl validate`.
+  static let withoutKube: Set<String> = ["status", "validate", "apply"]
 }

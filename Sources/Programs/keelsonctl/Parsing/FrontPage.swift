@@ -21,14 +21,7 @@ enum FrontPage {
     Task(command: "backup restore --at 10m --data-dir DIR", purpose: "Restore the whole store"),
   ]
 
-  /// Returns the page that a normalized command line asks for; nil unless it asks for the program's help.
-  static func text(for arguments: [String]) -> String? {
-    let own = arguments.filter { !FlagTable.isGlobal($0) }
-    guard own.allSatisfy({ ["help", "--help", "--help-all"].contains($0) }) else { return nil }
-    return own.contains("--help-all") ? Keelsonctl.helpMessage() + "\n" : text
-  }
-
-  private static var text: String {
+  static var text: String {
     let commands = Keelsonctl.configuration.groupedSubcommands.map { group in
       (group.name, group.subcommands.map { $0._commandName }.joined(separator: ", "))
     }

@@ -1,47 +1,96 @@
-/// Removes the global flags from a command's help, where they would bury the command's own flags.
-enum HelpPage {
-  private static let heading = "GLOBAL OPTIONS:\n"
+internal import ArgumentParser
+internal import Glibc
+internal import KeelsonLinuxEnvironment
 
-  /// Replaces the section of global flags with a reference to `keelsonctl options`.
-  /// - Parameter page: the help that the parser generated.
-  static func text(_ page: String) -> String {
-    guard !page.contains("\nUSAGE: keelsonctl options\n"),
-      let start = page.firstRange(of: heading)?.lowerBound
-    else { return page }
-    let end = page[start...].firstRange(of: "\n\n")?.upperBound ?? page.endIndex
-    let own = String(page[..<start]) + page[end...]
-    let rest = Plugin.flags == nil ? own : withoutEtcdAPI(own)
+/// A command's help, in ArgumentParser's layout.
+///
+/// The parser's own page would bury the command's flags among the global ones. It can hide flags
+/// only from the help and the shell's completion together.
+struct HelpPage {
+  let path: CommandPath
+  var columns = HelpPage.terminalColumns
+
+  private static let labelColumns = 26
+
+  var text: String {
+    let root: any ParsableCommand.Type = path.isPlugin ? Plugin.self : Keelsonctl.self
+    if path.isPlugin, path.isRoot {
+      return Plugin.helpMessage(columns: columns) + "\n\n" + KubectlFlags.help + "\n"
+    }
+    let declaration = path.declaration
+    let hasGlobalFlags = declaration.flags.contains { $0.scope == .global }
+    guard hasGlobalFlags, !path.isGroup, path.command != Options.self else {
+      return root.helpMessage(for: path.command, columns: columns) + "\n"
+    }
+
+    let configuration = path.command.configuration
+    let overview = "OVERVIEW: \(configuration.abstract)\n\n\(configuration.discussion)"
+    let usage = root.usageString(for: path.command).split(separator: "\n")
+    let arguments = declaration.arguments.filter(\.isShown).map { ("<\($0.valueName)>", $0.help) }
     let reference = "  See 'keelsonctl options' for the flags that all commands have."
-    return rest + (rest.hasSuffix("\n") ? "\n" : "\n\n")
-      + (Plugin.flags == nil ? reference : KubectlFlags.help)
+    let sections: [String?] = [
+      wrapped(overview, indent: 0).joined(separator: "\n"),
+      "USAGE: " + usage.joined(separator: "\n       "),
+      section("ARGUMENTS", arguments), section("OPTIONS", flagEntries(of: declaration)),
+      path.isPlugin ? KubectlFlags.help : reference,
+    ]
+    return sections.compactMap(\.self).joined(separator: "\n\n") + "\n"
   }
 
-  /// Removes the paragraphs and flags that concern only the etcd API, which the plugin never uses.
-  private static func withoutEtcdAPI(_ page: String) -> String {
-    // The page ends with kubectl's flags, which include the first two.
-    var hidden: [String] = [
-      "--kubeconfig", "--context", "--concurrency", "-w, --watch", "--watch-only",
-      "--output-watch-events", "--kube-ca-",
-    ]
-    if !page.contains("\n  --snapshot ") {
-      hidden += ["--etcd-prefix", "--encryption-provider-config", "--allow-unencrypted"]
+  private func flagEntries(of declaration: CommandDeclaration) -> [(String, String)] {
+    let flags = declaration.flags.filter { flag in
+      let isKubectls = path.isPlugin && KubectlFlags.kubeconfigFlags.contains(flag.name)
+      return flag.isShown && [.own, .builtIn].contains(flag.scope) && !isKubectls
     }
-    let paragraphs = page.split(separator: "\n\n", omittingEmptySubsequences: false)
-      .filter { !$0.hasPrefix("With the etcd API,") }
+    let inverses = flags.compactMap(declaration.inverse)
 
-    var lines: [Substring] = []
-    var isHidden = false
-    for line in paragraphs.joined(separator: "\n\n").split(
-      separator: "\n", omittingEmptySubsequences: false)
-    {
-      // The description of a flag continues on lines with a deeper indentation.
-      if !line.hasPrefix("   ") {
-        isHidden = hidden.contains { line.hasPrefix("  " + $0) }
+    return flags.filter { !inverses.contains($0) }.map { flag in
+      var label = (flag.letter.map { "-\($0), " } ?? "") + "--" + flag.name
+      label += declaration.inverse(of: flag).map { "/--" + $0.name } ?? ""
+      label += flag.valueName.map { " <\($0)>" } ?? ""
+      return (label, flag.help)
+    }
+  }
+
+  private func section(_ title: String, _ entries: [(label: String, help: String)]) -> String? {
+    if entries.isEmpty { return nil }
+
+    var lines = [title + ":"]
+    for entry in entries {
+      let label = "  " + entry.label
+      var help = wrapped(entry.help, indent: Self.labelColumns)
+      if label.count < Self.labelColumns {
+        help[0] = label + help[0].dropFirst(label.count)
+      } else {
+        lines.append(label)
       }
-      if !isHidden {
-        lines.append(line)
-      }
+      lines += help
     }
     return lines.joined(separator: "\n")
+  }
+
+  /// Breaks a text at spaces. A word that is too long gets a line of its own.
+  private func wrapped(_ text: String, indent: Int) -> [String] {
+    let width = max(columns - indent, 1)
+    var lines: [Substring] = []
+    for var rest in text.split(separator: "\n", omittingEmptySubsequences: false) {
+      while rest.count > width,
+        let space = rest.prefix(width).lastIndex(of: " ") ?? rest.firstIndex(of: " ")
+      {
+        lines.append(rest[..<space])
+        rest = rest[space...].dropFirst()
+      }
+      lines.append(rest)
+    }
+    return lines.map { $0.isEmpty ? "" : String(repeating: " ", count: indent) + $0 }
+  }
+
+  private static var terminalColumns: Int {
+    if let columns = Subprocess.environment["COLUMNS"].flatMap({ Int($0) }), columns > 0 {
+      return columns
+    }
+    var size = winsize()
+    let isKnown = unsafe ioctl(STDOUT_FILENO, UInt(TIOCGWINSZ), &size) == 0 && size.ws_col > 0
+    return isKnown ? Int(size.ws_col) : 80
   }
 }

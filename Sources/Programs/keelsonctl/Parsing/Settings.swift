@@ -15,6 +15,8 @@ struct Settings: ClusterConnector {
   var isDebugging: Bool
   private var configuration: Configuration
 
+  static let defaultEndpoint = "127.0.0.1:2379"
+
   /// Resolves the settings. Throws `badArguments` or `badFeature` for invalid values.
   init(_ options: GlobalOptions, environment: [String: String]) throws(Failure) {
     try self.init(
@@ -29,7 +31,10 @@ struct Settings: ClusterConnector {
     let sources = Sources(environment: environment)
     let formatName = sources.text("write-out", writeOut) ?? "simple"
     guard let format = OutputFormat(rawValue: formatName) else {
-      throw Failure(.badFeature, "unsupported output format")
+      throw Failure(
+        .badFeature, "unsupported output format",
+        advice:
+          "The formats are simple, json, table, fields and protobuf. Try -w simple or -w json.")
     }
     self.format = format
     isHexadecimal = try sources.boolean("hex", hex) ?? false
@@ -88,7 +93,7 @@ struct Settings: ClusterConnector {
       }
       if !used.isEmpty { return used }
     }
-    let endpoints = (given ?? "127.0.0.1:2379")
+    let endpoints = (given ?? defaultEndpoint)
       .split(separator: ",").map { $0.trimmed }.filter { !$0.isEmpty }
     if endpoints.isEmpty { throw .badArguments("no endpoint is given") }
     return endpoints

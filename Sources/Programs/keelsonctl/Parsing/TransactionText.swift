@@ -71,22 +71,21 @@ enum TransactionText {
     }
     let words = try QuotedText.words(line).map(ArgumentText.text)
     guard let command = words.first else { throw invalid("it is empty") }
-    let arguments: [String]
-    do throws(Failure) {
-      arguments = try ArgumentNormalizer.normalized(Array(words.dropFirst()))
-    } catch {
-      throw invalid(error.message)
+    func parsed<Arguments: ParsableArguments>() throws(Failure) -> Arguments {
+      do { return try Arguments.parse(Array(words.dropFirst()), of: command) } catch {
+        throw invalid(error.message)
+      }
     }
     switch command {
     case "put":
-      let put: PutArguments = try parsed(arguments, invalid)
+      let put: PutArguments = try parsed()
       return .put(
         try put.request { () throws(Failure) in throw invalid("the value is missing") })
     case "get":
-      let get: GetArguments = try parsed(arguments, invalid)
+      let get: GetArguments = try parsed()
       return .range(try get.request())
     case "del":
-      let delete: DelArguments = try parsed(arguments, invalid)
+      let delete: DelArguments = try parsed()
       return .delete(try delete.request())
     default: throw invalid("the operation must be put, get or del")
     }
@@ -116,18 +115,6 @@ enum TransactionText {
     }
     throw Failure(
       .invalidInput, "the transaction is not complete: an empty line must end each part")
-  }
-
-  private static func parsed<Arguments: ParsableArguments>(
-    _ words: [String], _ invalid: (String) -> Failure
-  ) throws(Failure) -> Arguments {
-    do {
-      return try Arguments.parse(words)
-    } catch {
-      throw invalid(
-        ParseFailure.lines(for: Arguments.message(for: error), arguments: words).joined(
-          separator: " "))
-    }
   }
 
   /// Parses a quoted string at `position`; nil if there is no quote.

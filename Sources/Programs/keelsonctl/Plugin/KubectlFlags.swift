@@ -10,34 +10,32 @@ struct KubectlFlags: Sendable {
   private static let clusterFields = ["server", "certificate-authority", "tls-server-name"]
   private static let userFields = ["as", "as-uid", "token", "client-certificate", "client-key"]
   private static let switchName = "insecure-skip-tls-verify"
-  static let names =
-    userFields + ["as-group", "user", "cluster"] + clusterFields
-    + [switchName, "request-timeout", "cache-dir"]
+
+  static let declared: [CommandDeclaration.Flag] =
+    (userFields + ["as-group", "user", "cluster"] + clusterFields + [
+      "request-timeout", "cache-dir",
+    ])
+    .map { .init($0, letter: $0 == "server" ? "s" : nil, valueName: "value", scope: .kubectl) }
+    + [.init(switchName, scope: .kubectl)]
+
+  /// kubectl's global flags that the commands declare themselves, because keelsonctl has them too.
+  static let kubeconfigFlags = ["kubeconfig", "context"]
 
   static let help = """
       kubectl's flags work too: --kubeconfig, --context, --cluster, --user, --as,
       --as-group, --as-uid, --token, --server, --request-timeout and those for TLS.
     """
 
-  init(removingFrom arguments: inout [String]) throws(Failure) {
-    var (rest, kept) = (arguments[...], [String]())
-    while let argument = rest.first, argument != "--" {
-      rest.removeFirst()
-      let parts = argument.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-      let name = parts[0] == "-s" ? "server" : String(parts[0].dropFirst(2))
-      guard parts[0] == "-s" || argument.hasPrefix("--"), Self.names.contains(name) else {
-        kept.append(argument)
-        continue
-      }
-      var value = parts.count > 1 ? String(parts[1]) : name == Self.switchName ? "true" : nil
-      if value == nil, rest.first?.hasPrefix("-") == false { value = rest.removeFirst() }
+  init(_ arguments: ArgumentList) throws(Failure) {
+    for flag in arguments.flags {
+      guard let declared = flag.declared, declared.scope == .kubectl else { continue }
       // An unset variable after --as must not run the command with the user's own rights.
-      guard let value, !value.isEmpty else {
-        throw Failure(.error, "flag needs an argument: --\(name)")
+      guard let value = flag.value ?? (declared.isBoolean ? "true" : nil), !value.isEmpty else {
+        throw Failure(.error, "flag needs an argument: --\(declared.name)")
       }
-      try set(name, to: value)
+      try set(declared.name, to: value)
     }
-    arguments = kept + rest
+
     let user = selection.userFields
     if user["as"] == nil, user["as-groups"] ?? user["as-uid"] != nil {
       throw .badArguments("--as-group and --as-uid need --as")
@@ -49,6 +47,7 @@ struct KubectlFlags: Sendable {
     let invalid = Failure(.error, "invalid argument \"\(value)\" for \"--\(name)\" flag")
     switch name {
     case "user": selection.userName = value
+    case "namespace": selection.namespace = value
     case "cluster": selection.clusterName = value
     // The plugin keeps no cache.
     case "cache-dir": break

@@ -1,6 +1,5 @@
 internal import ArgumentParser
 internal import KeelsonAPIMachinery
-internal import KeelsonDocuments
 internal import KeelsonKubernetesConnection
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
@@ -9,12 +8,10 @@ internal import KeelsonStoredObjects
 
 /// The program under the name `kubectl_complete-keelson`, which kubectl runs to complete a command line.
 struct PluginCompletion {
-  /// The words before the cursor, without kubectl's flags.
-  private var words: [String]
+  /// The words before the cursor.
+  private let arguments: ArgumentList
   private let current: String
-  /// The flag whose value is being completed, if any.
-  private var flag: String?
-  private var selection = KubeconfigSelection()
+  private var selection: KubeconfigSelection
 
   /// Prints one candidate to a line, and then Cobra's directive: 0 to complete file names, 4 not to.
   static func run(_ arguments: [String]) async {
@@ -24,59 +21,51 @@ struct PluginCompletion {
     Output.write(matching.map { $0 + "\n" }.joined() + (candidates == nil ? ":0\n" : ":4\n"))
   }
 
-  init(_ arguments: [String]) {
-    (words, current) = (arguments.dropLast(), arguments.last ?? "")
-    if let last = words.last, last.hasPrefix("-"), !last.contains("=") {
-      let name =
-        last.count == 2 ? FlagTable.longName(last.last!, behind: "kube") : String(last.dropFirst(2))
-      let takesValue = ["user", "cluster"].contains(name) || !FlagTable.isSwitch(name ?? "")
-      if takesValue { (flag, words) = (name, words.dropLast()) }
-    }
-    selection = (try? KubectlFlags(removingFrom: &words))?.selection ?? selection
-    words =
-      (try? ArgumentNormalizer.normalized(["kube"] + words).dropFirst()).map(Array.init) ?? words
-    (selection.path, selection.context) = (value(of: "kubeconfig"), value(of: "context"))
-    selection.namespace = value(of: "namespace")
+  init(_ words: [String]) {
+    arguments = ArgumentList(words.dropLast(), below: .plugin)
+    current = words.last ?? ""
+
+    // kubectl's flags are incomplete while the user types the value of one.
+    let before = ArgumentList(words.dropLast(2), below: .plugin)
+    let flags = (try? KubectlFlags(arguments)) ?? (try? KubectlFlags(before))
+    selection = flags?.selection ?? KubeconfigSelection()
+    selection.path = value(of: "--kubeconfig")
+    selection.context = value(of: "--context")
+    selection.namespace = value(of: "--namespace", "-n")
   }
 
-  private func value(of flag: String) -> String? {
-    words.last { $0.hasPrefix("--\(flag)=") }.map { String($0.dropFirst(flag.count + 3)) }
+  /// Flags are matched by their spelling, because they may precede a command that is still missing.
+  private func value(of spellings: String...) -> String? {
+    arguments.flags.last { spellings.contains($0.spelling) }?.value
+  }
+
+  /// The flag whose value is being completed, if any.
+  private var flag: GivenFlag? {
+    guard case .flag(let last)? = arguments.elements.last else { return nil }
+    return last.value == nil && last.declared?.isBoolean != true ? last : nil
   }
 
   /// Returns nil for file names.
   func candidates() async throws -> [String]? {
-    let positional = words.filter { !$0.hasPrefix("-") }
-    if let flag, ["context", "cluster", "user"].contains(flag) {
-      return try KubeconfigFiles(selection.path).names(of: flag)
-    }
-    if flag == "namespace" { return await names(of: "namespaces") }
-    guard var command = positional.first.flatMap(ObjectCommands.named) else {
-      return flag == nil ? ObjectCommands.all.map { $0._commandName } : nil
-    }
+    if let flag { return try await values(of: flag) }
 
-    let subcommands = command.configuration.subcommands
-    if let named = subcommands.first(where: { $0._commandName == positional.dropFirst().first }) {
-      command = named
-    } else if !subcommands.isEmpty {
-      return subcommands.map { $0._commandName }
-    }
-
-    let arguments = try Value(json: Bytes(command._dumpHelp().utf8)).list("command", "arguments")
-    func longName(_ argument: Value) -> String? {
-      argument.list("names").first { $0["kind"] == "long" }.map { String($0.string("name")) }
-    }
-    if let flag {
-      let kind = arguments.first { longName($0) == flag }?["completionKind"]
-      if kind == nil, !KubectlFlags.names.contains(flag) { return [] }
-      return kind?["list"].map { $0.list("values").compactMap(\.string).map(String.init) }
-    }
+    let path = arguments.path
+    if path.isGroup { return path.children.compactMap(\.names.last) }
     if current.hasPrefix("-") {
-      let own = arguments.filter { $0["shouldDisplay"] != false }.compactMap(longName).filter {
-        !FlagTable.isGlobal("--" + $0)
-      }
-      return (own + KubectlFlags.names).map { "--" + $0 }
+      return arguments.declaration.flags.filter(\.isShown).map { "--" + $0.name }
     }
-    return await objects(of: command, after: Array(positional.dropFirst()))
+    return await objects(of: path.command, after: arguments.words)
+  }
+
+  private func values(of flag: GivenFlag) async throws -> [String]? {
+    switch flag.spelling {
+    case "--context", "--cluster", "--user":
+      return try KubeconfigFiles(selection.path).names(of: String(flag.spelling.dropFirst(2)))
+    case "--namespace", "-n": return await names(of: "namespaces")
+    default:
+      guard let declared = flag.declared else { return arguments.path.isGroup ? nil : [] }
+      return declared.scope == .kubectl ? nil : declared.candidates
+    }
   }
 
   private func objects(of command: any ParsableCommand.Type, after given: [String]) async

@@ -10,8 +10,8 @@ struct KubeRecover: AsyncParsableCommand {
     commandName: "recover",
     abstract: "Brings deleted objects back, with their UIDs.",
     usage: """
-      keelsonctl kube recover [options] <kind>/<name> ... | <kind> <name> ...
-             keelsonctl kube recover [options] <kind>[,<kind>] -l <labels> | --all
+      \(Invocation.kube) recover [options] <kind>/<name> ... | <kind> <name> ...
+             \(Invocation.kube) recover [options] <kind>[,<kind>] -l <labels> | --all
       """,
     discussion: """
       Objects return as they were before their deletion started, with everything that they owned. \
@@ -27,13 +27,14 @@ struct KubeRecover: AsyncParsableCommand {
       The objects are written as they were stored, without admission. If an object \
       cannot be recovered, the command writes the others, and the exit code is 1. If owners return with \
       their dependents, restart kube-controller-manager first: the command refuses otherwise.
-
+      """,
+    etcdAPINote: """
       With the etcd API, this command reads the backups itself, or those in --backup-target or --snapshot.
       """,
     examples: [
-      "keelsonctl kube recover namespace/shop",
-      "keelsonctl kube recover deployment/web -n shop --at 20m --overwrite",
-      "keelsonctl kube recover secrets -l app=web --from-backups",
+      "\(Invocation.kube) recover namespace/shop",
+      "\(Invocation.kube) recover deployment/web -n shop --at 20m --overwrite",
+      "\(Invocation.kube) recover secrets -l app=web --from-backups",
     ])
 
   @OptionGroup var scope: NamespaceOptions

@@ -10,7 +10,7 @@ struct KubeUndo: AsyncParsableCommand {
     commandName: "undo",
     abstract: "Reverses what people and their tools did in a period.",
     usage: """
-      keelsonctl kube undo [options] --since <time> [<kind>[,<kind>] | <kind>/<name> ...]
+      \(Invocation.kube) undo [options] --since <time> [<kind>[,<kind>] | <kind>/<name> ...]
       """,
     discussion: """
       The flags select writes, in all namespaces unless you give one. Each object returns to the \
@@ -28,9 +28,9 @@ struct KubeUndo: AsyncParsableCommand {
       --from-backups. With the etcd API, --backup-target or --snapshot names other backups.
       """,
     examples: [
-      "keelsonctl kube undo --since 15m --author ann",
-      "keelsonctl kube undo --since 10:02 --release web -n shop",
-      "keelsonctl kube undo --since 3h --until 2h networkpolicies --from-backups",
+      "\(Invocation.kube) undo --since 15m --author ann",
+      "\(Invocation.kube) undo --since 10:02 --release web -n shop",
+      "\(Invocation.kube) undo --since 3h --until 2h networkpolicies --from-backups",
     ])
 
   @Option(
@@ -137,7 +137,7 @@ struct KubeUndo: AsyncParsableCommand {
     }
 
     if since == nil, source.state.at == nil, source.state.revision == nil, source.snapshot == nil {
-      throw .badArguments("kube undo command needs the start of a period, such as --since 15m")
+      throw .badArguments("undo command needs the start of a period, such as --since 15m")
     }
     if source.snapshot != nil, since != nil || until != nil {
       throw .badArguments("a snapshot has no times: use --revision and --until-revision")

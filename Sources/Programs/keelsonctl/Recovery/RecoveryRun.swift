@@ -82,7 +82,7 @@ struct RecoveryRun {
     }
     let archive = fromBackups ? try await self.archive.naming(backupsOf: global) : self.archive
     let store = try await KeelsonStore(
-      global, server.encryption.keys(), for: dryRun ? nil : yes ? .confirmed : .unconfirmed)
+      global, server.encryption.keys(), toWrite: !dryRun)
     if let mirror = try await store.mirrorState() {
       throw Failure(
         .error,

@@ -27,28 +27,37 @@ struct UndoCommandLine: CustomStringConvertible {
   }
 
   private init(_ period: RecoveryReport.Period, selecting selection: [String], readsBackups: Bool) {
-    words = Self.program + (Plugin.flags == nil ? ["kube", "undo"] : ["undo"])
+    words = Self.program + (Invocation.isPlugin ? ["undo"] : ["kube", "undo"])
     words += ["--revision", "\(period.start)", "--until-revision", "\(period.end)"]
     words += selection
 
-    words += Self.arguments().filter { argument in
-      guard let name = argument.flag else { return false }
-      return Self.storeFlags.contains(name) || readsBackups && Self.backupFlags.contains(name)
-        || FlagTable.isGlobal("--" + name) || KubectlFlags.names.contains(name)
-    }.map(\.text)
+    words += Program.arguments.flags.filter { flag in
+      guard let declared = flag.declared else { return false }
+      return [.global, .kubectl].contains(declared.scope) || Self.storeFlags.contains(declared.name)
+        || readsBackups && Self.backupFlags.contains(declared.name)
+    }.flatMap(\.words)
   }
 
   /// This process's own command, for a period that no longer moves.
   /// - Parameter now: the time at which the command was given.
   init(repeating period: RecoveryReport.Period, at now: PastMoment, in archive: ArchiveOptions) {
-    let arguments = Self.arguments()
-    let flags = Set(arguments.compactMap(\.flag))
+    let flags = Set(Program.arguments.flags.compactMap(\.declared?.name))
     // The newest writes have no revision in the backups yet.
     let isOpen = flags.isDisjoint(with: ["until", "until-revision"])
     let needsTime = isOpen && (archive.target != nil || flags.contains("from-backups"))
 
     let periodFlags: Set<String?> = ["since", "at", "revision", "until", "until-revision"]
-    words = Self.program + arguments.filter { !periodFlags.contains($0.flag) }.map(\.text)
+    words =
+      Self.program
+      + Program.arguments.elements.flatMap { element -> [String] in
+        guard case .flag(let flag) = element else { return element.words }
+        if periodFlags.contains(flag.declared?.name) { return [] }
+        // The user recognises the command more easily with its short flags.
+        let staysShort = flag.isShort && flag.declared?.scope == .own
+        guard staysShort, flag.value == nil || flag.hasSeparateValue else { return flag.words }
+        return [flag.spelling, flag.value].compactMap(\.self)
+      }
+    words += Program.arguments.trailing ?? []
     words.append("--revision=\(period.start)")
     words.append(needsTime ? "--until=\(now.parameter)" : "--until-revision=\(period.end)")
     addFlags(of: archive)
@@ -56,44 +65,15 @@ struct UndoCommandLine: CustomStringConvertible {
 
   /// A backup's name implies a target and a timeline, without which its revision means another state.
   private mutating func addFlags(of archive: ArchiveOptions) {
-    let given = Set(Self.arguments().compactMap(\.flag))
     for (flag, value) in [("backup-target", archive.target), ("timeline", archive.timeline)] {
-      if let value, !given.contains(flag) { words.append("--\(flag)=\(value)") }
+      if let value, Program.arguments.flag(named: flag) == nil {
+        words.append("--\(flag)=\(value)")
+      }
     }
   }
 
   private static var program: [String] {
-    Plugin.flags == nil ? ["keelsonctl"] : ["kubectl", "keelson"]
-  }
-
-  /// Returns this process's arguments. A long flag and its value become one.
-  private static func arguments() -> [(flag: String?, text: String)] {
-    var result: [(flag: String?, text: String)] = []
-    var rest = CommandLine.arguments.dropFirst()
-    while let argument = rest.popFirst() {
-      guard let (name, attached) = flag(argument) else {
-        result.append((nil, argument))
-        continue
-      }
-      let takesValue = !name.isEmpty && !FlagTable.isSwitch(name) && !name.hasPrefix("no-")
-      let value = attached ?? (takesValue ? rest.popFirst() : nil)
-      result.append((name, "--" + name + (value.map { "=" + $0 } ?? "")))
-    }
-    return result
-  }
-
-  /// Returns the long name of a flag, and the value after its equals sign.
-  private static func flag(_ argument: String) -> (name: String, value: String?)? {
-    let parts = argument.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-    let shortNames = ["-s": "server", "-d": "discovery-srv"]
-    let name =
-      argument.hasPrefix("--") ? String(parts[0].dropFirst(2)) : shortNames[String(parts[0])]
-    return name.map {
-      (
-        ReleasedSpellings.name(of: $0, in: ["kube"]) ?? $0,
-        parts.count == 2 ? String(parts[1]) : nil
-      )
-    }
+    Invocation.isPlugin ? ["kubectl", "keelson"] : ["keelsonctl"]
   }
 
   var description: String { ShellCommand(words: words).description }

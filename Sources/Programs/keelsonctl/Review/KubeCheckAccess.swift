@@ -11,7 +11,7 @@ struct KubeCheckAccess: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "check-access",
     abstract: "Finds risky roles and bindings, and paths to cluster-admin.",
-    usage: "keelsonctl kube check-access [options]",
+    usage: "\(Invocation.kube) check-access [options]",
     discussion: """
       It reports wildcards, bindings to missing roles or service accounts, grants to anonymous or \
       all users, and each subject that can become cluster-admin, with the steps. Unchanged default \
@@ -19,8 +19,8 @@ struct KubeCheckAccess: AsyncParsableCommand {
       all roles and bindings, 128 for a wrong command line, and otherwise 0.
       """,
     examples: [
-      "keelsonctl kube check-access",
-      "keelsonctl kube check-access -R -f manifests/ --accepted accepted.yaml",
+      "\(Invocation.kube) check-access",
+      "\(Invocation.kube) check-access -R -f manifests/ --accepted accepted.yaml",
     ])
 
   @Option(
@@ -65,7 +65,7 @@ struct KubeCheckAccess: AsyncParsableCommand {
     var findings: Findings
     do {
       findings = try await check()
-    } catch { throw Failure(.badConnection, Failure(error).message) }
+    } catch { throw Failure(.badConnection, Failure(error).message, cause: error) }
     if let accepted {
       do {
         guard let text = Descriptor.contents(of: accepted) else {

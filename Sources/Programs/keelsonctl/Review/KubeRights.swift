@@ -8,17 +8,18 @@ struct KubeRights: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "rights",
     abstract: "Shows what a subject may do, as a matrix of resources and verbs.",
-    usage: "keelsonctl kube rights [options] <subject>",
+    usage: "\(Invocation.kube) rights [options] <subject>",
     discussion: """
       The namespace * stands for the whole cluster. A user's groups come with the credential, so \
       name them with --group.
-
+      """,
+    etcdAPINote: """
       With the etcd API, they are by default those of the valid certificates that 'kube users' \
       lists. The Kubernetes API does not show those, so there a user needs --group.
       """,
     examples: [
-      "keelsonctl kube rights ann --group devs -n shop",
-      "keelsonctl kube rights sa/shop/robot",
+      "\(Invocation.kube) rights ann --group devs -n shop",
+      "\(Invocation.kube) rights sa/shop/robot",
     ])
 
   @Option(

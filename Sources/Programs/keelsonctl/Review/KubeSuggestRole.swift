@@ -13,13 +13,13 @@ struct KubeSuggestRole: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "suggest-role",
     abstract: "Writes the smallest roles for what a subject did in an audit log.",
-    usage: "keelsonctl kube suggest-role [options] <subject> --audit-log <file>",
+    usage: "\(Invocation.kube) suggest-role [options] <subject> --audit-log <file>",
     discussion: """
       It prints Roles and bindings as manifests. Comments list the denied requests, and the \
       subject's current rights that it never used. The log must cover everything that the subject \
       does, at the level Metadata or above.
       """,
-    examples: ["keelsonctl kube suggest-role sa/shop/robot --audit-log audit.log"])
+    examples: ["\(Invocation.kube) suggest-role sa/shop/robot --audit-log audit.log"])
 
   @Option(
     valueName: "file", help: "A log in JSON, or - for standard input; may be repeated.",
@@ -42,7 +42,7 @@ struct KubeSuggestRole: AsyncParsableCommand {
   func run() async throws {
     let subject = try AccessSubject(arguments: words)
     if auditLog.isEmpty {
-      throw Failure.badArguments("kube suggest-role command requires --audit-log")
+      throw Failure.badArguments("suggest-role command requires --audit-log")
     }
     var usage = AuditedUsage(of: subject)
     for path in auditLog {

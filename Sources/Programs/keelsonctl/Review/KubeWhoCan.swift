@@ -5,15 +5,15 @@ struct KubeWhoCan: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "who-can",
     abstract: "Lists everyone who is authorized for an action, and why.",
-    usage: "keelsonctl kube who-can [options] <verb> <resource>[/<name>] | <path>",
+    usage: "\(Invocation.kube) who-can [options] <verb> <resource>[/<name>] | <path>",
     discussion: """
       Besides the subjects of bindings, it lists system:masters, kubelets, and the clients of the \
       etcd API that can use the object's key. The verb read stands for get, list and watch. With -A, \
       the RoleBindings of all namespaces count too.
       """,
     examples: [
-      "keelsonctl kube who-can read secrets/database -n shop --indirect",
-      "keelsonctl kube who-can create pods/exec -A --at 2h",
+      "\(Invocation.kube) who-can read secrets/database -n shop --indirect",
+      "\(Invocation.kube) who-can create pods/exec -A --at 2h",
     ])
 
   @OptionGroup var scope: NamespaceOptions
@@ -32,7 +32,7 @@ struct KubeWhoCan: AsyncParsableCommand {
 
   func run() async throws {
     guard words.count == 2, !words.contains("") else {
-      throw Failure.badArguments("kube who-can command requires a verb, and a resource or a path")
+      throw Failure.badArguments("who-can command requires a verb, and a resource or a path")
     }
     let target = try await review.target(global, namespace: scope.namespace)
     let namespace = scope.namespace(in: target.source) ?? ""

@@ -55,35 +55,27 @@ struct ServerOptions: ParsableArguments {
 
   func client(_ global: ConnectionOptions) throws -> APIClient? { try kube.client(global) }
 
-  /// - Parameter change: nil if the command only reads.
-  func open(_ global: ConnectionOptions, at moment: PastMoment? = nil, for change: Change? = nil)
+  func open(_ global: ConnectionOptions, at moment: PastMoment? = nil, toWrite: Bool = false)
     async throws -> any ObjectSource
   {
     if let client = try client(global) { return APISource(client, at: moment) }
     let source = try await StoreSource.etcd(
-      KeelsonStore(global, encryption.keys(), for: change), at: moment)
+      KeelsonStore(global, encryption.keys(), toWrite: toWrite), at: moment)
     source.planning = .local
     return source
   }
 }
 
-/// How a command changes objects.
-enum Change {
-  case unconfirmed
-  /// The user has given `--yes`.
-  case confirmed
-}
-
 extension KeelsonStore {
-  /// Connects to the etcd API. Before a change it names the server.
-  init(_ global: ConnectionOptions, _ keys: EncryptionKeys, for change: Change?) async throws {
-    try await self.init(Session(global), keys, for: change)
+  /// Connects to the etcd API. Before a write, it names the server.
+  init(_ global: ConnectionOptions, _ keys: EncryptionKeys, toWrite: Bool) async throws {
+    try await self.init(Session(global), keys, toWrite: toWrite)
   }
 
-  init(_ session: Session, _ keys: EncryptionKeys, for change: Change?) async throws {
+  init(_ session: Session, _ keys: EncryptionKeys, toWrite: Bool) async throws {
     self.init(session.client, keys)
     try await session.requireStoreOfKubeconfig(keys)
-    if change == nil { return }
+    guard toWrite else { return }
     let server = session.settings.endpoints.joined(separator: ",")
     Output.writeError("Using the etcd API at \(server)\n")
   }

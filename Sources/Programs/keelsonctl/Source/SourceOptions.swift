@@ -23,7 +23,7 @@ struct SourceOptions: ParsableArguments {
   /// The name of a backup means one in the member's target, unless a flag names another source.
   mutating func validate() {
     guard state.backupName != nil, archive.target == nil, snapshot == nil,
-      server.kube.kubeconfig == nil, Plugin.flags == nil
+      server.kube.kubeconfig == nil, !Invocation.isPlugin
     else { return }
     archive.target = ArchiveOptions.configuredTarget
   }

@@ -18,15 +18,15 @@ struct Usage: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "usage",
     abstract: "Shows which resources, namespaces and key prefixes take the most space.",
-    usage: "keelsonctl kube usage [<snapshot>] [options]",
+    usage: "\(Invocation.kube) usage [<snapshot>] [options]",
     discussion: """
       Sizes are those of the current values, as the quota counts them. Groups overlap: a resource, \
       a namespace, and the resource in that namespace each have a row. History is the size of \
       the old versions that are not compacted yet.
       """,
     examples: [
-      "keelsonctl kube usage --by namespace",
-      "keelsonctl kube usage -n shop",
+      "\(Invocation.kube) usage --by namespace",
+      "\(Invocation.kube) usage -n shop",
     ])
 
   @Option(
@@ -49,11 +49,14 @@ struct Usage: AsyncParsableCommand {
   @Option(valueName: "file", help: "Read a snapshot file of Keelson or etcd.", completion: .file())
   var snapshot: String?
 
+  @Argument(help: .hidden, completion: .file()) var paths: [String] = []
+
   @OptionGroup var format: UsageFormat
   @OptionGroup var kube: KubeconfigOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
-  func run() async throws {
+  mutating func run() async throws {
+    snapshot = try paths.path(or: snapshot, of: "--snapshot")
     try format.check()
     if let complaint = namespace.map(ByteString.init).flatMap(NamespaceName.errorMessage) {
       throw Failure.badArguments("--namespace \(complaint)")
@@ -141,7 +144,7 @@ extension StoreClient {
       throw Failure(
         .error,
         "the server has no usage reports or budgets: it is etcd, or an earlier release of Keelson; "
-          + "'keelsonctl kube usage --snapshot' can read its snapshots")
+          + "'\(Invocation.kube) usage --snapshot' can read its snapshots")
     }
   }
 }

@@ -29,29 +29,37 @@ enum KubectlHint {
       "'get' reads keys; for objects, use 'kubectl get \(line)' or 'keelsonctl kube get \(line)'"
   }
 
-  /// Returns the hint for a normalized command line; nil if it uses no such command or flag.
-  static func text(for arguments: [String]) -> String? {
-    let words = arguments.prefix { $0 != "--" }.filter { !$0.hasPrefix("-") }
-    if words.first == "kube", words.count > 1, let hint = commands[words[1]] {
-      return "there is no command \"kube \(words[1])\": \(hint)"
+  /// Returns nil if a command line of keelsonctl uses no such command or flag.
+  static func text(for arguments: ArgumentList) -> String? {
+    let names = arguments.path.names
+    if names == ["kube"], let word = arguments.words.first, let hint = commands[word] {
+      return "there is no command \"kube \(word)\": \(hint)"
     }
-    let hasKubectlFlag = arguments.prefix { $0 != "--" }.contains {
-      let flag = $0.prefix { $0 != "=" }
-      // Both kinds of `get` have --output, but with other formats.
-      let format = OutputFormat(rawValue: String($0.dropFirst(flag.count + 1)))
-      return ["--namespace", "--all-namespaces", "--selector"].contains(flag)
-        || (flag == "--output" && format == nil)
-    }
-    if words.first == "get", hasKubectlFlag { return forObjects(Array(words.dropFirst())) }
-    if words.first == "user", hasKubectlFlag {
+
+    let hasKubectlFlag = arguments.flags.contains(where: isKubectls)
+    if names == ["get"], hasKubectlFlag { return forObjects(objectWords(in: arguments)) }
+    if names.first == "user", hasKubectlFlag {
       return
         "'user' manages the users of the etcd API; for the Kubernetes API, use 'keelsonctl kube user'"
     }
-    if words.first == "open" { return "the server opens backups: run 'keelson open'" }
-    let isKustomized = arguments.contains {
-      $0 == "-k" || $0.hasPrefix("--kustomize") || $0.hasPrefix("-k=")
-    }
-    guard isKustomized, words.starts(with: ["kube", "delete"]) else { return nil }
+
+    let isKustomized = arguments.flags.contains { ["-k", "--kustomize"].contains($0.spelling) }
+    guard isKustomized, names == ["kube", "delete"] else { return nil }
     return "there is no flag -k: use 'kubectl kustomize FOLDER | keelsonctl kube delete -f -'"
+  }
+
+  private static func isKubectls(_ flag: GivenFlag) -> Bool {
+    switch flag.spelling {
+    case "-n", "--namespace", "-A", "--all-namespaces", "-l", "--selector": true
+    // Both kinds of `get` have --output, but with other formats.
+    case "-o", "--output": flag.value.map { OutputFormat(rawValue: $0) == nil } ?? false
+    default: false
+    }
+  }
+
+  /// Only `kube get` knows which of kubectl's flags take a value.
+  private static func objectWords(in arguments: ArgumentList) -> [String] {
+    let line = arguments.elements.flatMap(\.words)
+    return ArgumentList(["kube"] + line).words
   }
 }

@@ -61,11 +61,7 @@ struct Export: AsyncParsableCommand {
   func run() async throws {
     let output = try folderName()
     try scope.check()
-    let labels: LabelSelector?
-    do throws(SelectionError) {
-      labels = try selector.map { text throws(SelectionError) in try LabelSelector(ByteString(text))
-      }
-    } catch { throw Failure(.badArguments, error.message, cause: error) }
+    let labels = try selector.map(LabelSelector.init(flag:))
     let source = try await source.open(global, or: manifests, in: scope.namespace)
     if includeSecrets, source.traits.masksSecrets {
       throw Failure.badArguments(

@@ -13,7 +13,8 @@ struct UI: AsyncParsableCommand {
       The console listens on 127.0.0.1, and has the rights of the kubeconfig's user. Without \
       --kubeconfig, it takes the files in KUBECONFIG, or ~/.kube/config. Keep the printed URL \
       to yourself: its token gives these rights. The links in the console have no token.
-
+      """,
+    etcdAPINote: """
       With the etcd API, which --endpoints selects, it also shows the keys that you may read. It \
       then shows objects only with --kubeconfig or --context.
       """,

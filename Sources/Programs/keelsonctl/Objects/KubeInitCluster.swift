@@ -15,10 +15,10 @@ struct KubeInitCluster: AsyncParsableCommand {
       """,
     examples: ["keelsonctl kube init-cluster --out /etc/keelson/cluster --start"])
 
-  @Option(
-    parsing: .unconditional, help: ArgumentHelp("Where the files go.", valueName: "directory"),
-    completion: .directory)
-  var out: String
+  @Option(valueName: "directory", help: "Where the files go.", completion: .directory)
+  var out: String?
+
+  @Argument(help: .hidden, completion: .directory) var paths: [String] = []
 
   @Option(
     valueName: "url",
@@ -39,8 +39,11 @@ struct KubeInitCluster: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
+    guard let out = try paths.path(or: out, of: "--out") else {
+      throw Failure.usage("init-cluster command needs a folder, as its argument or with --out")
+    }
     let setup = try NodeSetup(server: server, podRange: podNetworkCidr, startsUnits: start)
-    let store = try await KeelsonStore(global, encryption.keys(), for: .unconfirmed)
+    let store = try await KeelsonStore(global, encryption.keys(), toWrite: true)
     try await setup.run(in: store, signing.files, writingTo: out)
   }
 }
