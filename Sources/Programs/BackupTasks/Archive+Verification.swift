@@ -5,18 +5,19 @@ package import KeelsonPrimitives
 internal import KeelsonSnapshotFile
 
 extension Archive {
-  /// Reads the full backups and the changes after them, and prints a line for each.
+  /// Reads the full backups and the changes after them, and writes a line for each.
   /// - Throws: if any is damaged, or has values that the encryption keys cannot read.
-  package func verify(timeline: TimelineID?, backup: String?, with encryption: EncryptionKeys)
-    throws
-  {
+  package func verify(
+    timeline: TimelineID?, backup: String?, with encryption: EncryptionKeys,
+    writingTo write: (String) -> Void
+  ) throws {
     var keySummary: String?
     var omission: String?
     var hasTestedKeys = false
     var (count, problems) = (0, 0)
     func report(_ problem: String) {
       problems += 1
-      Output.write("FAILED \(problem)\n")
+      write("FAILED \(problem)\n")
     }
     for catalog in try catalogs(only: timeline) {
       if backup == nil { catalog.problems.forEach(report) }
@@ -39,12 +40,12 @@ extension Archive {
         switch outcome {
         case .success(let keyProblem?): report("\(catalog.timeline) \(base.id): \(keyProblem)")
         case .success:
-          Output.write(
+          write(
             "ok \(catalog.timeline) \(base.id): revisions \(base.position.revision) to \(reader.revision)\n"
           )
         case .failure(let error):
           if (error as? BackupFailure)?.kind == .notFound, try wasPruned(base) {
-            Output.write("skipped \(catalog.timeline) \(base.id): it has just been pruned\n")
+            write("skipped \(catalog.timeline) \(base.id): it has just been pruned\n")
           } else {
             report("\(catalog.timeline) \(base.id): \(error)")
           }

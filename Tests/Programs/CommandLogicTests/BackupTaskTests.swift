@@ -75,13 +75,19 @@ struct BackupTaskTests {
         time: WallTime(nanoseconds: history.revision.rawValue << 50), origin: .init(), state: state
       ) { try history.records.forEach($0) }.id
     }
-    func verify() throws { try archive.verify(timeline: nil, backup: nil, with: .named("b")) }
+    var verdicts: [Substring] = []
+    func verify() throws {
+      try archive.verify(timeline: nil, backup: nil, with: .named("b")) {
+        verdicts.append($0.prefix { $0 != " " })
+      }
+    }
     #expect(await refusal(verify).hasPrefix("1 problem in"))
 
     let newest = await refusal { try BackupPruning(.backup(ids[1]), in: archive, timeline: nil) }
     #expect(newest.contains("the newest state cannot be restored without"))
     try BackupPruning(.backup(ids[0]), in: archive, timeline: nil).run()
     try verify()
+    #expect(verdicts == ["FAILED", "ok", "ok"])
     withExtendedLifetime(directory) {}
   }
 }

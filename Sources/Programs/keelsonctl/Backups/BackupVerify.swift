@@ -29,6 +29,8 @@ struct BackupVerify: AsyncParsableCommand {
     let opened = try await archive.completed(by: global).open()
     // The server's variable does not count: members may drop a key that only backups need.
     let keys = encryption.encryptionProviderConfig == nil ? .none : try encryption.keys()
-    try opened.verify(timeline: archive.timelineID(), backup: backup, with: keys)
+    try opened.verify(timeline: archive.timelineID(), backup: backup, with: keys) {
+      Output.write($0)
+    }
   }
 }
