@@ -80,6 +80,8 @@ class Place:
     roots = ("object.spec", "object.spec", "oldObject.spec")
     extras = REQUEST_OPERANDS
     is_typed = False
+    # Whether a member may accept expressions that the peer refuses.
+    is_lenient = False
 
     def __init__(self, connection):
         self.connection = connection
@@ -277,6 +279,8 @@ class Issuers:
 
 
 class ClaimRules(Place):
+    # A member accepts some rules that the peer's type checker refuses, such as `[false, claims.flag][0]`.
+    is_lenient = True
     roots = ("claims.spec", "claims.spec", "claims.spec", "claims.absent")
     extras = {"string": ["claims.sub"], "double": ["claims.exp"], "?string": ["claims.?sub", "claims[?'email']"], "dyn": ["claims.spec"]}
 
@@ -354,7 +358,8 @@ class Expressions(Case):
             counts["refused"] += len(here & there)
             counts["refused only by the peer"] += len(there - here)
             differences += [f"only the member refuses: {batch.expressions[index]}" for index in here - there]
-            differences += [f"only the peer refuses: {batch.expressions[index]}" for index in there - here]
+            if not ours.is_lenient:
+                differences += [f"only the peer refuses: {batch.expressions[index]}" for index in there - here]
 
             expressions = {index: expression for index, expression in enumerate(batch.expressions) if index not in here | there}
             ours.install(batch, expressions)
