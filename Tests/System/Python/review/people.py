@@ -5,8 +5,7 @@ import re
 import unittest
 
 from harness import PEERS, PORTS, PROGRAMS, Case, EnvtestFiles, encryption, kubeconfig, must_run, named, pod, run, until
-from mock_server import MockServer
-from support import Cluster, archive_and_compact, core, manifest, next_second, rfc3339, write_kubeconfig
+from support import Cluster, archive_and_compact, core, manifest, next_second, rfc3339
 
 KEELSONCTL = PROGRAMS / "keelsonctl"
 MANAGER = "kube-controller-manager"
