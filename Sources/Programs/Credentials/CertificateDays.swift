@@ -14,6 +14,8 @@ package enum CertificateDays {
   /// Returns the default validity: a year, or the CA's remaining validity if that is shorter.
   /// - Parameter authority: the CA's certificate, PEM.
   package static func usualSeconds(by authority: Bytes) throws(CertificateError) -> Int64 {
-    min(365 * 86_400, try CertificateIssuer.secondsLeft(of: authority))
+    // The issuer reads the clock again, and refuses a certificate that would outlive the CA.
+    let left = try CertificateIssuer.secondsLeft(of: authority) - 60
+    return min(365 * 86_400, max(1, left))
   }
 }
