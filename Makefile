@@ -6,6 +6,7 @@ CASES ?= 10000
 RELEASE := .build-release
 QUICK := .build-quick
 CHECK := .build-check
+THREADS := .build-threads
 # The compilers run faster with jemalloc and huge pages. The programs do not link it.
 SWIFT := LD_PRELOAD=libjemalloc.so.2 MALLOC_CONF=thp:always,metadata_thp:always,dirty_decay_ms:-1 swift
 SWIFT_BUILD := $(SWIFT) build
@@ -16,10 +17,12 @@ CHECK_FLAGS := --scratch-path $(CHECK) --disable-index-store -Xswiftc -use-ld=ll
 # Package.swift exempts a few modules from it. Only this build and debug builds contain the faults that tests plant.
 # One object file for each module avoids compiling shared helper functions for every source file. SwiftPM starts
 # modules by name, so without a spare job the longest chain of them would run last, and alone.
-QUICK_BUILD := KEELSON_QUICK_BUILD=1 $(SWIFT_BUILD) -c release --scratch-path $(QUICK) --disable-index-store -debug-info-format none \
+# The arguments are the folder, and the tests that Package.swift declares.
+quick_build = KEELSON_QUICK_BUILD=$(2) $(SWIFT_BUILD) -c release --scratch-path $(1) --disable-index-store -debug-info-format none \
   -Xswiftc -Onone -Xswiftc -no-emit-module-separately-wmo -Xswiftc -use-ld=lld -Xswiftc -enable-testing -Xswiftc -DPLANTED_BUGS \
   $(foreach flag,-enable-single-module-llvm-emission -disable-llvm-verify,-Xswiftc -Xfrontend -Xswiftc $(flag)) \
-  -Xcxx -O0 $(call PRECOMPILED,$(QUICK)) --jobs $(shell expr $$(nproc) + 1)
+  -Xcxx -O0 $(call PRECOMPILED,$(1)) --jobs $(shell expr $$(nproc) + 1)
+QUICK_BUILD := $(call quick_build,$(QUICK),quick-tier)
 # Linking Swift's libraries statically saves about 5 % of the CPU time of a request.
 # The linker's flags make the programs an eighth smaller. Backtraces do not use the symbols that they leave out.
 RELEASE_FLAGS := -c release --scratch-path $(RELEASE) --static-swift-stdlib -Xlinker --no-export-dynamic -Xlinker --icf=safe \
@@ -38,7 +41,8 @@ SYSCONFDIR ?= $(or $(sysconfdir),$(if $(filter /usr /usr/local,$(PREFIX)),/etc,$
 INSTALL := PREFIX='$(PREFIX)' SYSCONFDIR='$(SYSCONFDIR)' DESTDIR='$(DESTDIR)' scripts/build/install-programs
 
 .PHONY: help run quick-headers quick-build build install uninstall package release release-check check test test-release test-published \
-  test-long test-build release-test-build trial lint library-docs fuzz bench bench-quick bench-build check-instructions differential simulate torture clean
+  test-long test-threads test-build all-test-build release-test-build trial lint library-docs fuzz bench bench-quick bench-build \
+  check-instructions differential simulate torture clean
 # Each step uses all processors, and several install packages.
 .NOTPARALLEL:
 
@@ -54,6 +58,7 @@ help:
 	@echo "make test-release     test the release programs: a real node, packages, a browser, soaks, instruction counts"
 	@echo "make test-published   run both kinds of tests on the files that \`make release\` has written"
 	@echo "make test-long        run the tests as long campaigns, with a fresh seed or SEED; FILTER selects some"
+	@echo "make test-threads     run the tests of members and clusters under ThreadSanitizer"
 	@echo "make differential     compare CASES ($(CASES)) generated objects with a kube-apiserver, with a fresh seed or SEED"
 	@echo "make lint             check the formatting of Swift, and lint and type check Python"
 	@echo "make library-docs     build the DocC archives of the Swift libraries, in $(QUICK)/documentation"
@@ -80,7 +85,7 @@ build:
 quick-headers:
 	@scripts/build/install-host-packages
 	@[ -x $(QUICK)/release/keelson ] || echo "The first build takes several minutes on two processors. Later runs start in seconds."
-	@KEELSON_QUICK_BUILD=1 scripts/build/pin-dependencies $(QUICK)
+	@KEELSON_QUICK_BUILD=quick-tier scripts/build/pin-dependencies $(QUICK)
 	@scripts/build/precompile-headers $(QUICK) -O0 $(QUICK)/checkouts/swift-nio-ssl/Sources/CNIOBoringSSL
 
 quick-build: quick-headers
@@ -126,7 +131,7 @@ test-release: trial
 	  wait $$counts || { echo "FAILED: the instruction counts; repeat them with: make check-instructions"; exit 1; }; exit $$status
 
 # The programs are the tarball's.
-test-published: test-build
+test-published: all-test-build
 	@[ -e $(RELEASE)/publish/SHA256SUMS ] || { echo "there are no files to test: run \`make release\` first" >&2; exit 1; }
 	@scripts/build/install-host-packages --release-tests
 	@rm -rf $(RELEASE)/unpacked; mkdir $(RELEASE)/unpacked
@@ -141,6 +146,15 @@ test-long: trial
 	  $(WITH_RELEASE) $(WITH_TRIAL) KEELSON_TEST_SEED=$$seed KEELSON_TEST_LONG=1 KEELSON_PREVIOUS=$(abspath $(PREVIOUS)) $(RUN_TESTS) "$$FILTER"; status=$$?; \
 	  echo "replay with: make test-long SEED=$$seed$${FILTER:+ FILTER='$$FILTER'}"; exit $$status
 
+test-threads:
+	@scripts/build/install-host-packages --tests
+	@scripts/build/pin-dependencies $(THREADS)
+	@scripts/build/precompile-headers $(THREADS) -O0 $(THREADS)/checkouts/swift-nio-ssl/Sources/CNIOBoringSSL
+	clang -c -fPIC scripts/test/thread-sanitizer/mutex.c -o $(THREADS)/mutex.o
+	$(call quick_build,$(THREADS),threads) --build-tests -Xswiftc -sanitize=thread -Xswiftc -gline-tables-only \
+	  -Xlinker $(abspath $(THREADS))/mutex.o $$(nm $(THREADS)/mutex.o | sed -n 's/.* __wrap_/-Xlinker --wrap=/p')
+	@scripts/test/thread-sanitizer/run $(THREADS)/release "$$FILTER"
+
 differential: release-test-build
 	@seed=$(or $(SEED),$$(date +%s)); \
 	  $(WITH_RELEASE) KEELSON_TEST_SEED=$$seed KEELSON_DIFFERENTIAL_CASES=$(CASES) $(RUN_TESTS) KindDifferentialTests/fresh; status=$$?; \
@@ -150,8 +164,13 @@ test-build: quick-headers
 	@scripts/build/install-host-packages --tests
 	@$(QUICK_BUILD) --build-tests
 
+# Adds the benchmark and the suites of the release tier.
+all-test-build: quick-headers
+	@scripts/build/install-host-packages --tests
+	@$(call quick_build,$(QUICK),all) --build-tests
+
 # The tests come from the quick build, and start the release's programs.
-release-test-build: test-build $(if $(RELEASE_IS_CURRENT),,build)
+release-test-build: all-test-build $(if $(RELEASE_IS_CURRENT),,build)
 	@scripts/build/install-host-packages --release-tests
 	@scripts/build/require-release $(RELEASE)/release
 
@@ -199,4 +218,4 @@ torture: release-test-build
 	  KEELSON_PREVIOUS=$(abspath $(PREVIOUS)) $(RUN_TESTS) '(Torture|Disaster)Tests/campaign'
 
 clean:
-	rm -rf .build $(CHECK) $(RELEASE) $(QUICK)
+	rm -rf .build $(CHECK) $(RELEASE) $(QUICK) $(THREADS)

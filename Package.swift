@@ -38,12 +38,18 @@ let alwaysOptimized: Set = [
   "Simulation", "ClientHistory", "keelson-simulator",
 ]
 
-/// The Makefile sets this variable for the quick build.
-let isQuickBuild = Context.environment["KEELSON_QUICK_BUILD"] != nil
+/// Which tests the quick build has. The Makefile sets the variable, and other builds have all tests.
+enum QuickBuild: String {
+  case quickTier = "quick-tier"
+  case all
+  case threads
+}
+
+let quickBuild = Context.environment["KEELSON_QUICK_BUILD"].flatMap(QuickBuild.init)
 
 /// A frontend flag overrides the command line's `-Onone`, which a plain `-O` would not.
 func optimization(_ path: String) -> [SwiftSetting] {
-  isQuickBuild && alwaysOptimized.contains(folder(path))
+  quickBuild != nil && alwaysOptimized.contains(folder(path))
     ? [.unsafeFlags(["-Xfrontend", "-O"])] : []
 }
 
@@ -916,6 +922,23 @@ let package = Package(
   swiftLanguageModes: [.v6],
   cxxLanguageStandard: .cxx17
 )
+
+// `swift build --build-tests` compiles every target, so a build declares only those that it needs.
+switch quickBuild {
+case .quickTier:
+  package.targets.removeAll { $0.name.hasPrefix("keelson-bench") }
+  for target in package.targets where target.path?.hasPrefix("Tests/System/") == true {
+    if target.name != "ExampleTests" { target.exclude.append("ReleaseTier") }
+  }
+case .threads:
+  package.targets.removeAll { target in
+    target.isTest
+      ? !["MemberTests", "ClusterTests"].contains(target.name)
+      : ["keelson-bench", "keelson-simulator"].contains(target.name)
+  }
+  package.targets.first { $0.name == "ClusterTests" }?.exclude.append("ReleaseTier")
+case .all, nil: break
+}
 
 // libFuzzer brings its own main function, so this program exists only for `scripts/test/fuzz`.
 if Context.environment["KEELSON_FUZZING"] != nil {

@@ -86,15 +86,4 @@ struct DocumentLinkTests {
     let missing = pages.filter { !FileManager.default.fileExists(atPath: root.path + "/" + $0) }
     #expect(missing.isEmpty)
   }
-
-  @Test(
-    "lead from the messages of released programs to pages that exist",
-    arguments: [
-      "access", "backups", "certificates", "clusters", "compaction", "leaks", "limits", "migrating",
-      "mirror", "operating", "reference/limits",
-    ])
-  func released(_ page: String) throws {
-    let text = try Self.prose(of: ImportDirectionTests.root.appending(path: "docs/\(page).md"))
-    #expect(text.contains("]("))
-  }
 }

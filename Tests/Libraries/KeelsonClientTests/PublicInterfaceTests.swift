@@ -1,5 +1,6 @@
 import Foundation
 import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite("The public interface of the libraries")
@@ -18,7 +19,7 @@ struct PublicInterfaceTests {
   @Test("keeps every released declaration")
   func releasedDeclarations() async throws { try await check("check-api") }
 
-  @Test("has documentation without warnings, with all fields on a type's page")
+  @Test("has documentation without warnings, with all fields on a type's page", .release)
   func documentation() async throws {
     let folder = try TemporaryDirectory()
     try await check("build-docs", [folder.path])

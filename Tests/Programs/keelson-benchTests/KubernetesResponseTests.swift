@@ -1,9 +1,10 @@
 import NIOCore
+import KeelsonTestSupport
 import Testing
 
 @testable import keelson_bench
 
-@Suite("Responses of the Kubernetes API")
+@Suite("Responses of the Kubernetes API", .release)
 struct KubernetesResponseTests {
   /// Parses a response that arrives in chunks of a given length.
   private func read(

@@ -1,10 +1,11 @@
 import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
 @testable import KeelsonDocuments
 @testable import keelson_bench
 
-@Suite("Manifests to import")
+@Suite("Manifests to import", .release)
 struct ManifestSetTests {
   @Test("they are the same in every run, 1 KiB on average, of several kinds, and YAML")
   func documents() throws {

@@ -1,10 +1,11 @@
 import ArgumentParser
 import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
 @testable import keelson_bench
 
-@Suite("Figures and their formatting")
+@Suite("Figures and their formatting", .release)
 struct ReportTests {
   @Test("a table with only some of its rows does not replace the whole one")
   func partial() {

@@ -2,11 +2,12 @@ import Foundation
 import KeelsonEtcdProtocol
 import KeelsonPrimitives
 import SwiftProtobuf
+import KeelsonTestSupport
 import Testing
 
 @testable import keelson_bench
 
-@Suite("Requests and responses of the loads")
+@Suite("Requests and responses of the loads", .release)
 struct RequestTests {
   private let key = Bytes("/registry/pods/a".utf8)
   private let value = Bytes("value".utf8)
@@ -70,7 +71,7 @@ struct RequestTests {
   }
 }
 
-@Suite("Traffic")
+@Suite("Traffic", .release)
 struct TrafficTests {
   private func response(revision: Int64, succeeded: Bool = true) throws -> Bytes {
     try Etcdserverpb_TxnResponse.with {

@@ -4,7 +4,7 @@ import Testing
 
 @testable import keelson_bench
 
-@Suite("Benchmarked servers, and their cleanup")
+@Suite("Benchmarked servers, and their cleanup", .release)
 struct ServerTests {
   @Test(
     "An etcd gets the flags that its version knows",

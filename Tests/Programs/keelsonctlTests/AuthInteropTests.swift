@@ -1,5 +1,6 @@
 import Foundation
 import KeelsonTestPeers
+import KeelsonTestSupport
 import Testing
 
 /// Runs etcdctl and keelsonctl with the same arguments, each against its own etcd, because user commands change the
@@ -47,7 +48,7 @@ struct AuthInteropTests {
       return (sides.count > 1 ? words.dropLast() : words, sides.count > 1 ? sides[1] + "\n" : "")
     }
 
-  @Test("every command about users and roles prints the same, with the same status")
+  @Test("every command about users and roles prints the same, with the same status", .release)
   func sameOutput() throws {
     let (theirs, ours) = (try RealEtcd(), try RealEtcd())
     for (words, input) in Self.script {

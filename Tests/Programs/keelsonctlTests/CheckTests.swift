@@ -1,5 +1,6 @@
 import Foundation
 import KeelsonTestPeers
+import KeelsonTestSupport
 import Testing
 
 @testable import keelsonctl
@@ -33,7 +34,7 @@ struct CheckTests {
     #expect(left.output.contains("\"Count\" : 0\n"), "\(left)")
   }
 
-  @Test("reports how much memory keys take")
+  @Test("reports how much memory keys take", .release)
   func datascale() throws {
     let etcd = try RealEtcd()
     let run = outcome(["datascale", "--load=small"], etcd)

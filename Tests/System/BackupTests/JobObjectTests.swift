@@ -78,7 +78,7 @@ struct JobObjectTests {
       try await ListedTimeline.all(flags).first?.backups.dropLast().map(\.id) == listed.map(\.id))
   }
 
-  @Test("a CRD that someone has made namespaced is reported, and stops no backup")
+  @Test("a CRD that someone has made namespaced is reported, and stops no backup", .release)
   func namespacedCRD() async throws {
     let folder = try TemporaryDirectory()
     let cluster = try ArchivingCluster(kubernetes: true)

@@ -147,7 +147,7 @@ struct RunbookTests {
       """)
   }
 
-  @Test("replace a disk, move a member, end a second history, and remove a member")
+  @Test("replace a disk, move a member, end a second history, and remove a member", .release)
   func maintenance() async throws {
     try await run(
       """
@@ -196,7 +196,8 @@ struct RunbookTests {
   }
 
   @Test(
-    "start again after the disk was full", .enabled(if: getuid() == 0, "needs the right to mount"))
+    "start again after the disk was full", .release,
+    .enabled(if: getuid() == 0, "needs the right to mount"))
   func disk() async throws {
     try await run(
       """

@@ -4,6 +4,7 @@ import KeelsonHTTPTransport
 import KeelsonPrimitives
 import KeelsonProcessHarness
 import SwiftProtobuf
+import KeelsonTestSupport
 import Testing
 
 @Suite("metrics", .serialized)
@@ -33,7 +34,7 @@ struct MetricsTests {
     }
   }
 
-  @Test("call counters count by status, and the histograms have the same counts")
+  @Test("call counters count by status, and the histograms have the same counts", .release)
   func calls() async throws {
     try await withServer(.keelson) { server in
       let before = try Exposition.parse(try await page(server))
@@ -78,6 +79,7 @@ struct MetricsTests {
 
   @Test(
     "what etcd serves is served as well, with the same type, or docs/reference/metrics.md says why not",
+    .release,
     .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
   func besideEtcd() async throws {
     let documented = try MetricTable()

@@ -30,13 +30,18 @@ struct AccessReviewTests {
 
   @Test(
     "on a member of its own",
-    arguments: [
-      "reports", "escalation", "paths", "history", "sign_in", "hardening", "formats", "admission",
-      "custom_resources", "console_data", "authorizers", "revoking", "tenants",
-    ])
+    arguments: ["escalation", "history", "sign_in"])
   func script(_ name: String) async throws { try await runPythonTests("review/" + name) }
 
-  @Test("every shown author is right", arguments: TestSettings.seeds(1, long: 5))
+  @Test(
+    "in further scenarios", .release,
+    arguments: [
+      "reports", "paths", "hardening", "formats", "admission", "custom_resources", "console_data",
+      "authorizers", "revoking", "tenants",
+    ])
+  func furtherScripts(_ name: String) async throws { try await runPythonTests("review/" + name) }
+
+  @Test("every shown author is right", .release, arguments: TestSettings.seeds(1, long: 5))
   func authors(seed: UInt64) async throws {
     try await runPythonTests(
       "review/authors",
@@ -44,7 +49,7 @@ struct AccessReviewTests {
       replay: TestSettings.replay(seed: seed, filter: "AccessReviewTests/authors"))
   }
 
-  @Test("the history shows what people did, from every source")
+  @Test("the history shows what people did, from every source", .release)
   func people() async throws { try await runPythonTests("review/people", ["Sources"]) }
 
   @Test(

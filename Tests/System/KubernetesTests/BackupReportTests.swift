@@ -7,7 +7,7 @@ import Testing
   "Commands for backups, recoveries and keys",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct BackupReportTests {
-  @Test("report only what they have checked")
+  @Test("report only what they have checked", .release)
   func reports() async throws { try await runPythonTests("backups/reports") }
 
   @Test(
@@ -18,7 +18,7 @@ struct BackupReportTests {
   }
 
   @Test(
-    "give up local backups when the disk fills, and no write",
+    "give up local backups when the disk fills, and no write", .release,
     .enabled(if: getuid() == 0 && access("/usr/bin/nsenter", X_OK) == 0, "mounting needs root"))
   func fullDisk() async throws { try await runPythonTests("backups/defaults", ["FullDisk"]) }
 
@@ -32,10 +32,12 @@ struct BackupReportTests {
     try await runPythonTests("backups/reach", ["BehindAPIServer"])
   }
 
-  @Test("recover the dependents of owners that are overwritten")
+  @Test("recover the dependents of owners that are overwritten", .release)
   func replacedOwners() async throws { try await runPythonTests("backups/replaced_owners") }
 
-  @Test("recover what a model of the history selects", arguments: TestSettings.seeds(1, long: 10))
+  @Test(
+    "recover what a model of the history selects", .release,
+    arguments: TestSettings.seeds(1, long: 10))
   func recoveries(seed: UInt64) async throws {
     try await runPythonTests(
       "backups/recovery_model",

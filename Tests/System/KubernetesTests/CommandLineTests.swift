@@ -17,10 +17,10 @@ struct CommandLineTests {
   @Test("on a member's machine, keelsonctl reads the member's settings")
   func memberSettings() async throws { try await runPythonTests("commands/member_settings") }
 
-  @Test("exit code 0 means that the command did what its words say")
+  @Test("exit code 0 means that the command did what its words say", .release)
   func exactness() async throws { try await runPythonTests("commands/exactness") }
 
-  @Test("moments, paths and durations have the same forms in all commands")
+  @Test("moments, paths and durations have the same forms in all commands", .release)
   func spellings() async throws { try await runPythonTests("commands/spellings") }
 
   @Test("the make targets and scripts of the manual start")

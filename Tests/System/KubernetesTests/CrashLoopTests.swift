@@ -11,7 +11,7 @@ import Testing
 struct CrashLoopTests {
   private static let key = "/registry/serviceaccounts/default/default"
 
-  @Test("while it is loaded is skipped, and lets no request bypass admission or RBAC")
+  @Test("while it is loaded is skipped, and lets no request bypass admission or RBAC", .release)
   func loading() async throws { try await runPythonTests("replacement/crashes") }
 
   @Test("is skipped after a trap and a stack overflow, until the record is removed")

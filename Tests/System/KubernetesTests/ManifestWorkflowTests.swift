@@ -17,30 +17,31 @@ struct ManifestWorkflowTests {
   @Test("keelsonctl validates, compares, applies and rolls back")
   func commands() async throws { try await runPythonTests("manifests/commands") }
 
-  @Test("validate and check-access read whole repositories")
+  @Test("validate and check-access read whole repositories", .release)
   func repositories() async throws { try await runPythonTests("manifests/repositories") }
 
   @Test(
-    "validate finds a mistake however its file is named", arguments: TestSettings.seeds(1, long: 3))
+    "validate finds a mistake however its file is named", .release,
+    arguments: TestSettings.seeds(1, long: 3))
   func repositoriesModel(seed: UInt64) async throws {
     try await runSeeded("repositories_model", seed: seed)
   }
 
-  @Test("validate fails where Flux or Argo CD would")
+  @Test("validate fails where Flux or Argo CD would", .release)
   func deployments() async throws { try await runPythonTests("manifests/deployments") }
 
   @Test("validate expands ApplicationSets")
   func applicationSets() async throws { try await runPythonTests("manifests/application_sets") }
 
   @Test(
-    "validate agrees with flux build and a dry run at kube-apiserver",
+    "validate agrees with flux build and a dry run at kube-apiserver", .release,
     arguments: TestSettings.seeds(1, long: 3))
   func fluxOracle(seed: UInt64) async throws { try await runSeeded("flux_oracle", seed: seed) }
 
   @Test("members follow a folder")
   func folder() async throws { try await runPythonTests("manifests/folder") }
 
-  @Test("sets and the folder live with kubectl, Helm and other users")
+  @Test("sets and the folder live with kubectl, Helm and other users", .release)
   func otherWriters() async throws { try await runPythonTests("manifests/other_writers") }
 
   @Test(
@@ -48,10 +49,10 @@ struct ManifestWorkflowTests {
     arguments: TestSettings.seeds(1, long: 3))
   func controllers(seed: UInt64) async throws { try await runSeeded("controllers", seed: seed) }
 
-  @Test("an apply is planned for its result, and waits for it")
+  @Test("an apply is planned for its result, and waits for it", .release)
   func results() async throws { try await runPythonTests("manifests/results") }
 
-  @Test("a set goes through installation, upgrade, failure and deletion")
+  @Test("a set goes through installation, upgrade, failure and deletion", .release)
   func releases() async throws { try await runPythonTests("manifests/releases") }
 
   @Test("hooks, outcomes and CRDs follow a model", arguments: TestSettings.seeds(1, long: 3))
@@ -59,15 +60,17 @@ struct ManifestWorkflowTests {
     try await runSeeded("releases_model", seed: seed)
   }
 
-  @Test("the author of a version gains no right from a rollback")
+  @Test("the author of a version gains no right from a rollback", .release)
   func versions() async throws { try await runPythonTests("manifests/versions") }
 
   @Test(
-    "the rules for single objects hold beside webhooks, quotas and other writers",
+    "the rules for single objects hold beside webhooks, quotas and other writers", .release,
     arguments: TestSettings.seeds(1, long: 3))
   func rules(seed: UInt64) async throws { try await runSeeded("rules_model", seed: seed) }
 
-  @Test("every object passes RBAC, admission and audit", arguments: TestSettings.seeds(1, long: 3))
+  @Test(
+    "every object passes RBAC, admission and audit", .release,
+    arguments: TestSettings.seeds(1, long: 3))
   func access(seed: UInt64) async throws { try await runSeeded("access", seed: seed) }
 
   @Test(

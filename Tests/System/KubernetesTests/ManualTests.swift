@@ -18,8 +18,16 @@ struct ManualTests {
   @Test(
     "each guide works as it is written, and prints what it shows",
     .enabled(if: hasMachines, machinesReason),
-    arguments: ["start", "manifests", "access", "operate", "develop", "errors"])
+    arguments: ["start"])
   func guides(_ name: String) async throws {
+    try await runPythonTests("guides/" + name, environment: Self.rewrite)
+  }
+
+  @Test(
+    "so do the guides beyond the first steps", .release,
+    .enabled(if: hasMachines, machinesReason),
+    arguments: ["manifests", "access", "operate", "develop", "errors"])
+  func furtherGuides(_ name: String) async throws {
     try await runPythonTests("guides/" + name, environment: Self.rewrite)
   }
 

@@ -19,7 +19,7 @@ struct MirrorTests {
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
   func chart() async throws { try await runPythonTests("backups/mirror_chart") }
 
-  @Test("the history of an old etcd is complete")
+  @Test("the history of an old etcd is complete", .release)
   func oldEtcd() async throws { try await runPythonTests("backups/mirroring", ["OldEtcd"]) }
 
   @Test("makes the copy equal again after faults of either store", .release)

@@ -13,8 +13,13 @@ struct ProxyingTests {
   }
 
   @Test(
-    "with scripted backends", arguments: ["proxying", "translation", "aggregation", "init_cluster"])
+    "with scripted backends", arguments: ["proxying"])
   func script(_ name: String) async throws { try await runScript(name) }
+
+  @Test(
+    "with older kubelets, extensions and a new cluster", .release,
+    arguments: ["translation", "aggregation", "init_cluster"])
+  func furtherScripts(_ name: String) async throws { try await runScript(name) }
 
   @Test(
     "kube-apiserver works as an extension, and gives the same errors", .release,

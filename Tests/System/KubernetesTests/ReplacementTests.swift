@@ -13,20 +13,26 @@ struct ReplacementTests {
 
   @Test(
     "with a member, or under the name kube-apiserver",
-    arguments: [
-      "credentials", "settings", "clients", "problems", "standalone", "export", "shortcuts",
-      "operators", "signer",
-    ])
+    arguments: ["standalone", "export"])
   func script(_ name: String) async throws { try await runScript(name) }
 
   @Test(
-    "the Service kubernetes lists the ready members",
+    "with further clients and settings", .release,
+    arguments: [
+      "credentials", "settings", "clients", "problems", "shortcuts", "operators", "signer",
+    ])
+  func furtherScripts(_ name: String) async throws { try await runScript(name) }
+
+  @Test(
+    "the Service kubernetes lists the ready members", .release,
     .enabled(if: Network.isAvailable, "needs network namespaces"))
   func endpoints() async throws {
     try await runScript("endpoints", wrapper: ["/usr/bin/unshare", "--net"])
   }
 
-  @Test("a member inherits objects without defaults, a retired role, and kube-apiserver's flags")
+  @Test(
+    "a member inherits objects without defaults, a retired role, and kube-apiserver's flags",
+    .release)
   func inheritance() async throws { try await runScript("inheritance") }
 
   @Test(

@@ -8,10 +8,13 @@ import Testing
   "Teams that share a store",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct SharingTests {
-  @Test("on a member of its own", arguments: ["budgets", "partial", "visible"])
+  @Test("on a member of its own", arguments: ["budgets"])
   func script(_ name: String) async throws { try await runPythonTests("sharing/" + name) }
 
-  @Test("at a limit, a write passes by its purpose")
+  @Test("with filtered lists", .release, arguments: ["partial", "visible"])
+  func furtherScripts(_ name: String) async throws { try await runPythonTests("sharing/" + name) }
+
+  @Test("at a limit, a write passes by its purpose", .release)
   func limits() async throws {
     try await runPythonTests("sharing/limits", ["Purposes", "Applies", "History"])
   }
@@ -34,7 +37,7 @@ struct SharingTests {
   }
 
   @Test(
-    "whatever one team does, it harms no other team and borrows no right",
+    "whatever one team does, it harms no other team and borrows no right", .release,
     arguments: TestSettings.seeds(1, long: 5),
     TestSettings.size(["adaptive"], long: ["adaptive", "fixed_retention"]))
   func isolation(seed: UInt64, compaction: String) async throws {

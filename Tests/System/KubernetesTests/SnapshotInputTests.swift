@@ -13,7 +13,7 @@ struct SnapshotInputTests {
   func listings() async throws { try await runPythonTests("backups/snapshot_inputs", ["Listings"]) }
 
   @Test(
-    "objects in retired versions are served as kube-apiserver serves them",
+    "objects in retired versions are served as kube-apiserver serves them", .release,
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
   func retiredVersions() async throws { try await runPythonTests("backups/retired_versions") }
 }

@@ -13,7 +13,7 @@ struct UserCommandTests {
       ["AtMember.test_guide", "AtMember.test_both_apis", "AtMember.test_recorded_groups"])
   }
 
-  @Test("with nodes, a role or a group that leads to cluster-admin is refused")
+  @Test("with nodes, a role or a group that leads to cluster-admin is refused", .release)
   func escalation() async throws {
     try await runPythonTests(
       "commands/users",
@@ -37,6 +37,6 @@ struct UserCommandTests {
     try await runPythonTests("commands/users", ["AtKubeAPIServer"])
   }
 
-  @Test("the plugin takes the kubeconfigs that kubectl takes, or names what it lacks")
+  @Test("the plugin takes the kubeconfigs that kubectl takes, or names what it lacks", .release)
   func kubeconfigs() async throws { try await runPythonTests("commands/kubeconfigs") }
 }

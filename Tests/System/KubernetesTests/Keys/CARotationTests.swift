@@ -85,7 +85,8 @@ struct CARotationTests {
   }
 
   @Test(
-    "a cluster moves to a CA from files, and its clients keep working until the old CA is removed")
+    "a cluster moves to a CA from files, and its clients keep working until the old CA is removed",
+    .release)
   func moving() async throws {
     let cluster = try await KubernetesCluster()
     let folder = cluster.folder.path
@@ -130,6 +131,7 @@ struct CARotationTests {
 
   @Test(
     "an intermediate from files signs, stays out of the store, and its siblings name no user",
+    .release,
     arguments: ["rsa:2048", "ed25519"])
   func ownCA(algorithm: String) async throws {
     let files = try TemporaryDirectory()

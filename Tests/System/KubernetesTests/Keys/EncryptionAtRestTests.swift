@@ -90,7 +90,7 @@ struct EncryptionAtRestTests {
     }
   }
 
-  @Test("a key is rotated without a restart, and reencrypt says when the old one can go")
+  @Test("a key is rotated without a restart, and reencrypt says when the old one can go", .release)
   func rotation() async throws {
     let file = try KeyFile(["secrets": [old]])
     // A local archive would need the old key for a week.
@@ -296,7 +296,7 @@ struct EncryptionAtRestTests {
     #expect(try await cluster.kubectl("get secrets -o name").succeeded() == "secret/other\n")
   }
 
-  @Test("a KMS outage affects only its resources, and ends by itself")
+  @Test("a KMS outage affects only its resources, and ends by itself", .release)
   func outage() async throws {
     let folder = try TemporaryDirectory()
     let plugin = try await KMSPluginMock(path: folder.path + "/kms")
