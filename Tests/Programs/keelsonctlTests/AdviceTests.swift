@@ -32,6 +32,7 @@ struct AdviceTests {
       ("backup prune --retention 3", "Hint: Did you mean --backup-retention?"),
       ("backup restore --to-time 1h", "Hint: Use --at for a time"),
       ("kube export -o shop", "Hint: Did you mean --out?"),
+      ("kube rollback --applyset shop", "Hint: Did you mean 'keelsonctl kube rollback NAME'?"),
       ("history deploy/a -n shop", "\tkeelsonctl kube history"),
       ("mirror --command-timeout=30s unix:///copy.sock", "\tkeelson mirror"),
       ("open backup.db", "\tkeelson open"),

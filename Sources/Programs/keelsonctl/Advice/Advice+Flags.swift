@@ -3,6 +3,11 @@ extension Advice {
   static func forUnknown(_ flag: GivenFlag, in arguments: ArgumentList) -> Advice {
     if momentFlags.contains(flag.spelling) { return forMoment(in: arguments.declaration) }
 
+    let actsOnSet = ["rollback", "applyset"].contains(arguments.path.names.dropFirst().first)
+    if flag.spelling == "--applyset", actsOnSet, !arguments.declaration.arguments.isEmpty {
+      return "Did you mean '\(arguments.path.title) NAME'? The set's name is the argument."
+    }
+
     let similar = arguments.declaration.suggestion(for: flag.spelling)
     let question = similar.map { "Did you mean \($0)? " } ?? ""
     return "\(question)'\(arguments.path.title) --help' lists the flags."

@@ -47,9 +47,9 @@ extension ObjectSource {
     try await reporting(query) { try await applySets(query) }
   }
 
-  /// Returns why the etcd API cannot be reached, if so. A plan reports that as an internal error.
+  /// Returns why the etcd API cannot be reached, if so. A plan reports that as a server error.
   private func connectionError(behind error: APIError) async -> (any Error)? {
-    guard error.code == 500, let store = (self as? StoreSource)?.store as? KeelsonStore else {
+    guard error.code >= 500, let store = (self as? StoreSource)?.store as? KeelsonStore else {
       return nil
     }
     do { _ = try await store.client.isServing(timeout: .after(.seconds(1))) } catch {
