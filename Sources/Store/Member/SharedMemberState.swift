@@ -184,8 +184,10 @@ final class SharedMemberState: Sendable {
 
   /// The feature level to publish. None keeps the cluster at its level until an upgrade is finalized.
   var publishedLevel: FeatureLevel {
-    let newest = configuration.newestLevel
-    return cluster.withLock { $0.level } < newest ? .unknown : newest
+    let (level, newest) = (cluster.withLock { $0.level }, configuration.newestLevel)
+    // The leader may see no need for a migration, if a later release has restored its directory.
+    if level < .oldestServed { return .oldestServed }
+    return level < newest ? .unknown : newest
   }
 
   /// Checks whether the cluster has this member's current name, client URLs and feature level.

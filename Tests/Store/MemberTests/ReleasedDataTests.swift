@@ -119,6 +119,23 @@ struct ReleasedDataTests {
     try await cluster["c"].putEventually("away", "4")
   }
 
+  @Test("that 0.4.0 has restored at level 4 is raised, although its leader began at level 5")
+  func mixedRestore() async throws {
+    let cluster = try TestCluster([])
+    defer { cluster.stopAll() }
+    try Self.unpack("mixed-restore", into: cluster.directory.path)
+    for name in ["a", "b"] { cluster.configurations[name] = cluster.configuration(name) }
+    // b campaigns first, and needs a for its quorum, so that a gets no snapshot.
+    cluster.configurations["a"]?.electionTimeoutMilliseconds *= 4
+    for name in ["a", "b"] { try cluster.start(name) }
+    try await waitUntil("a leader") { cluster["b"].isReady }
+
+    cluster.configurations["c"] = cluster.configuration("c")
+    try cluster.start("c")
+    try await waitUntil("the migration") { cluster.members.values.allSatisfy(\.hasData) }
+    try await cluster["a"].putEventually("late", "1")
+  }
+
   @Test("is not served by a member that has no quorum for the migration")
   func withoutQuorum() async throws {
     let cluster = try TestCluster([])
