@@ -73,9 +73,15 @@ check_links() {
   done
 }
 
+# These units of 0.4.0 run commands that no longer exist.
 check_units() {
-  ! grep -qsF "=$prefix/bin/keelsonctl mirror" /etc/systemd/system/multi-user.target.wants/keelson-mirror.service ||
-    fail "the new programs would end the backups of keelson-mirror.service: replace that unit first, as the upgrade guide says"
+  for unit in multi-user.target.wants/keelson-mirror.service timers.target.wants/keelson-backup.timer; do
+    file=$(realpath -m "/etc/systemd/system/$unit")
+    folder=$(sed -En 's#^ExecStart=(.*)/(bin/keelsonctl|lib/keelson/keelson-backup) .*#\1/#p' "${file%.*}.service" 2> /dev/null) || continue
+    if [ -n "$folder" ] && [ "$(realpath -m "$folder")" = "$(realpath -m "$prefix")" ]; then
+      fail "the new programs would end the backups of ${unit#*/}: replace that unit first, as the upgrade guide says"
+    fi
+  done
 }
 
 fetch() {

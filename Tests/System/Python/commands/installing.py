@@ -113,6 +113,27 @@ class Installer(ReleaseCase):
         self.publish("2.0.0", """for version in 2.100 2.99; do echo "libc.so.6: version 'GLIBC_$version' not found"; done >&2; exit 1""")
         refused("needs glibc 2.100 or newer, and this system has glibc 2.")
 
+    def test_an_enabled_unit_that_would_lose_its_command_stops_the_upgrade(self):
+        self.publish("1.0.0")
+        prefix = self.folder / "local"
+        units = self.folder / "etc/systemd/system"
+        units.mkdir(parents=True)
+        self.write("keelson-mirror.service", f"ExecStart={prefix}/bin/keelsonctl mirror unix:///copy.sock\n")
+        self.write("keelson-backup.service", f"ExecStart={prefix}/lib/keelson/keelson-backup /backups 7\n")
+        self.write("keelson-backup.timer", "[Timer]\n")
+        with_units = ["unshare", "--map-root-user", "--mount", "sh", "-c", 'mount --bind "$0" /etc && exec "$@"', str(self.folder / "etc")]
+        install = [*with_units, "sh", str(ROOT / "deploy/install.sh"), "served", "--prefix"]
+
+        for name in "multi-user.target.wants/keelson-mirror.service", "timers.target.wants/keelson-backup.timer":
+            link = units / name
+            link.parent.mkdir()
+            link.symlink_to(self.folder / link.name)
+            for spelling in str(prefix), "local/":
+                self.assertIn(f"end the backups of {link.name}", self.command(*install, spelling, code=1).stderr)
+            self.command(*install, "other")
+            link.unlink()
+        self.assertFalse(prefix.exists())
+
     def test_another_installation_stays(self):
         self.publish("1.0.0")
         for path in "first/bin/keelsonctl", "second/opt/keelson/data":
