@@ -77,12 +77,14 @@ package struct CommandDeclaration: Sendable {
   /// Returns the flag that the user has probably meant, with its dashes.
   /// - Parameter spelling: an unknown flag, such as `--prun` or `-o`.
   package func suggestion(for spelling: String) -> String? {
-    let shown = flags.filter(\.isShown).map { "--" + $0.name }
     guard spelling.hasPrefix("--") else {
-      let sameLetter = shown.filter { $0.hasPrefix("-" + spelling) }
-      return sameLetter.count == 1 ? sameLetter[0] : nil
+      // One letter is too little to suggest a switch: `del KEY -f` does not mean --from-key.
+      let sameLetter = flags.filter { $0.isShown && $0.name.hasPrefix(spelling.dropFirst()) }
+      guard sameLetter.count == 1, !sameLetter[0].isBoolean else { return nil }
+      return "--" + sameLetter[0].name
     }
 
+    let shown = flags.filter(\.isShown).map { "--" + $0.name }
     let nearest = EditDistance.nearest(ByteString(spelling), among: shown.map(ByteString.init))
     return nearest.first.map(String.init)
       ?? shown.first { $0.hasPrefix(spelling) || $0.hasSuffix(spelling.dropFirst()) }

@@ -43,6 +43,21 @@ struct AdviceTests {
     #expect(ArgumentList(line: line).errorLines.contains { $0.hasPrefix(start) })
   }
 
+  @Test(
+    "does not guess a switch from one letter",
+    arguments: ["del a -f", "del a -r", "role grant-permission r read a -f", "apply -w table"])
+  func letters(line: String) {
+    #expect(ArgumentList(line: line).errorLines.last?.hasPrefix("Hint: 'keelsonctl ") == true)
+  }
+
+  @Test("for a malformed selector of undo shows the syntax")
+  func selector() async throws {
+    let line = ArgumentList(["kube", "undo", "--revision=1", "--snapshot=none", "-l", "a b"])
+    let undo = try #require(line.command() as? KubeUndo)
+    let failure = try await #require(throws: Failure.self) { try await undo.run() }
+    #expect(failure.advice == .labelSelector)
+  }
+
   @Test("in the plugin names the plugin's command, and none of the flags that it refuses")
   func plugin() {
     let lines = ArgumentList(line: "get pods --endpoint a", below: .plugin).errorLines
@@ -58,6 +73,8 @@ struct AdviceTests {
 
     let otherName = Self.connectionError(.otherName, at: "store:2379")
     #expect(Self.hint(otherName)?.contains("--kube-cert-sans") == true)
+    let asking = ArchiveOptions.failure(asking: "store:2379", otherName)
+    #expect(Self.hint(asking) == Self.hint(otherName))
     let context = ConnectionError(.other, "any words", cause: .unknownContext)
     #expect(Self.hint(context)?.contains("get-contexts") == true)
   }

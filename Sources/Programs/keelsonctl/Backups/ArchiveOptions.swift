@@ -62,12 +62,7 @@ struct ArchiveOptions: ParsableArguments {
     do throws(KeelsonError) {
       url = try await session.client.backupTarget()
     } catch {
-      let reason =
-        error.code == .unimplemented
-        ? "it is etcd, or an earlier release of Keelson" : error.message
-      throw Failure.badArguments(
-        "\(Self.missingTarget); cannot ask \(server) for its own: \(reason)"
-          + (error.code == .unimplemented ? "" : Self.localHint))
+      throw Self.failure(asking: server, error)
     }
     guard let url else {
       throw Failure.badArguments("\(Self.missingTarget); the member at \(server) has none")
@@ -92,6 +87,15 @@ struct ArchiveOptions: ParsableArguments {
           + (completed.isLocalArchive ? ", as root or as the member's user" : ""))
     }
     return completed
+  }
+
+  /// Returns the error for a server that has not told its target.
+  static func failure(asking server: String, _ error: KeelsonError) -> Failure {
+    let reason =
+      error.code == .unimplemented
+      ? "it is etcd, or an earlier release of Keelson" : error.message + localHint
+    return Failure(
+      .badArguments, "\(missingTarget); cannot ask \(server) for its own: \(reason)", cause: error)
   }
 
   /// Returns the options with the target that `--from-backups` means through the etcd API.

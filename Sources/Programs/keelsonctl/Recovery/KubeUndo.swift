@@ -146,6 +146,7 @@ struct KubeUndo: AsyncParsableCommand {
     if let namespace, let complaint = NamespaceName.errorMessage(ByteString(namespace)) {
       throw .badArguments("--namespace \(complaint)")
     }
+    if let selector { _ = try LabelSelector(flag: selector) }
   }
 
   /// Returns the request with the kinds and objects that the arguments name.
