@@ -936,7 +936,6 @@ case .threads:
       ? !["MemberTests", "ClusterTests"].contains(target.name)
       : ["keelson-bench", "keelson-simulator"].contains(target.name)
   }
-  package.targets.first { $0.name == "ClusterTests" }?.exclude.append("ReleaseTier")
 case .all, nil: break
 }
 
