@@ -75,19 +75,26 @@ package struct CommandDeclaration: Sendable {
   }
 
   /// Returns the flag that the user has probably meant, with its dashes.
+  ///
+  /// A switch can widen a deletion or turn a check off, and similar names can be opposites:
+  /// `--no-prune` does not mean `--prune`. So a switch is suggested only for a slip of one key.
   /// - Parameter spelling: an unknown flag, such as `--prun` or `-o`.
   package func suggestion(for spelling: String) -> String? {
+    let shown = flags.filter(\.isShown)
+    let harmless = shown.filter { !$0.isBoolean || $0.name == "dry-run" }.map(\.name)
     guard spelling.hasPrefix("--") else {
-      // One letter is too little to suggest a switch: `del KEY -f` does not mean --from-key.
-      let sameLetter = flags.filter { $0.isShown && $0.name.hasPrefix(spelling.dropFirst()) }
+      let sameLetter = shown.filter { $0.name.hasPrefix(spelling.dropFirst()) }
       guard sameLetter.count == 1, !sameLetter[0].isBoolean else { return nil }
       return "--" + sameLetter[0].name
     }
 
-    let shown = flags.filter(\.isShown).map { "--" + $0.name }
-    let nearest = EditDistance.nearest(ByteString(spelling), among: shown.map(ByteString.init))
-    return nearest.first.map(String.init)
-      ?? shown.first { $0.hasPrefix(spelling) || $0.hasSuffix(spelling.dropFirst()) }
+    let word = spelling.dropFirst(2).lowercased()
+    // The first letter keeps `--include` from `--exclude`.
+    let sameLetter = harmless.filter { $0.first == word.first }.map { ByteString($0) }
+    let slip = shown.map(\.name).first { EditDistance.between($0, word) <= 1 }
+    let near = EditDistance.nearest(ByteString(word), among: sameLetter).first.map(String.init)
+    let longer = harmless.first { $0.hasPrefix(word) || $0.hasSuffix("-" + word) }
+    return (slip ?? near ?? longer).map { "--" + $0 }
   }
 }
 

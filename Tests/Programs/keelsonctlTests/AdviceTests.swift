@@ -1,4 +1,5 @@
 import KeelsonClient
+import KeelsonCommandRuntime
 import KeelsonHTTPTransport
 import KeelsonKubernetesConnection
 import KeelsonSerialization
@@ -25,6 +26,9 @@ struct AdviceTests {
     "of a command line says what was probably meant",
     arguments: [
       ("kube apply --prun", "Hint: Did you mean --prune?"),
+      ("kube delete pod a --dry", "Hint: Did you mean --dry-run?"),
+      ("kube get pods --namspce a", "Hint: Did you mean --namespace?"),
+      ("compact 3", "\tcompaction"),
       ("put a b --nosuch", "Hint: 'keelsonctl put --help' lists the flags."),
       ("get a --rev", "Hint: 'keelsonctl get --help' shows the arguments"),
       ("backup list --target t", "Hint: Did you mean --backup-target?"),
@@ -48,6 +52,30 @@ struct AdviceTests {
     arguments: ["del a -f", "del a -r", "role grant-permission r read a -f", "apply -w table"])
   func letters(line: String) {
     #expect(ArgumentList(line: line).errorLines.last?.hasPrefix("Hint: 'keelsonctl ") == true)
+  }
+
+  @Test(
+    "does not guess something that destroys from another word",
+    arguments: [
+      "kube apply --no-prune", "kube apply --print", "kube apply --include a", "del a --pre",
+      "del a --f", "snapshot restore a --hash-check", "kube undo --all", "backup run",
+      "member move 1", "lease invoke 1", "snapshot store a", "kube redo",
+    ])
+  func otherWords(line: String) {
+    let lines = ArgumentList(line: line).errorLines
+    #expect(lines.first?.contains("unknown") == true)
+    #expect(!lines.contains { $0.contains("Did you mean") })
+  }
+
+  @Test("never answers the negation of a switch with that switch")
+  func negations() {
+    for declaration in CommandPath.keelsonctl.leaves.map(\.declaration) {
+      for flag in declaration.flags where flag.isBoolean {
+        for word in ["no", "skip"].map({ "--\($0)-\(flag.name)" }) {
+          #expect(declaration.suggestion(for: word) != "--" + flag.name)
+        }
+      }
+    }
   }
 
   @Test("for a malformed selector of undo shows the syntax")

@@ -91,12 +91,12 @@ struct CommandPath: Sendable {
     return titles(below: keelsonctl) + (serverCommands.contains(word) ? ["keelson " + word] : [])
   }
 
-  /// Returns the names of the subcommands with a similar spelling, closest first.
+  /// Returns the names of the subcommands that the word begins or misses by one key, closest first.
+  /// Two edits can make another word of it: `run` does not mean `prune`, nor `move` `remove`.
   private func similarNames(to word: String) -> [String] {
-    let farthest = max(2, word.count / 3)
-    return command.configuration.subcommands.map { $0._commandName }
+    command.configuration.subcommands.map { $0._commandName }
       .map { (name: $0, distance: EditDistance.between($0, word)) }
-      .filter { $0.distance <= farthest || (word.count > 2 && $0.name.hasPrefix(word)) }
+      .filter { $0.distance <= 1 || (word.count > 2 && $0.name.hasPrefix(word)) }
       .sorted { $0.distance < $1.distance }.map(\.name)
   }
 }
