@@ -4,7 +4,7 @@
 
 FROM swift:6.3.1-bookworm AS build
 WORKDIR /source
-COPY scripts/build/install-host-packages scripts/
+COPY scripts/build/install-host-packages scripts/build/
 RUN scripts/build/install-host-packages && rm -rf /var/lib/apt/lists/*
 COPY . .
 # What `keelson --version` prints:  --build-arg COMMIT=$(git rev-parse --short=12 HEAD)

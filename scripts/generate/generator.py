@@ -25,7 +25,7 @@ def write(target: str, text: str) -> None:
     path = ROOT / target
     if sys.argv[1:] == ["--check"]:
         if path.read_text(encoding="utf-8") != text:
-            sys.exit(f"{target} is out of date: run scripts/{Path(sys.argv[0]).name}")
+            sys.exit(f"{target} is out of date: run scripts/generate/{Path(sys.argv[0]).name}")
     elif sys.argv[1:]:
         sys.exit(f"usage: {sys.argv[0]} [--check]")
     else:

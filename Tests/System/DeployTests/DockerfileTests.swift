@@ -60,6 +60,15 @@ struct DockerfileTests {
     #expect(Set(needed + ["Makefile", "Package.swift", "scripts", "web"]) == Set(kept))
   }
 
+  @Test("the first step runs the script that has been copied for it")
+  func firstStep() throws {
+    let instructions = try Self.instructions()
+    let copy = try #require(instructions.first { $0.name == "COPY" }).rest.split(separator: " ")
+    let name = try #require(copy[0].split(separator: "/").last)
+    let step = try #require(instructions.first { $0.name == "RUN" })
+    #expect(step.rest.hasPrefix("\(copy[1])\(name) "))
+  }
+
   @Test("the image serves as a non-root user, and its health check and settings work")
   func settings() async throws {
     let instructions = try Self.instructions()
