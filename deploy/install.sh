@@ -77,6 +77,8 @@ check_links() {
 check_units() {
   for unit in multi-user.target.wants/keelson-mirror.service timers.target.wants/keelson-backup.timer; do
     file=$(realpath -m "/etc/systemd/system/$unit")
+    # `systemctl edit --full` copies a timer without its service.
+    [ ! -e "$file" ] || [ -e "${file%.*}.service" ] || file=$prefix/lib/systemd/system/${unit#*/}
     folder=$(sed -En 's#^ExecStart=(.*)/(bin/keelsonctl|lib/keelson/keelson-backup) .*#\1/#p' "${file%.*}.service" 2> /dev/null) || continue
     if [ -n "$folder" ] && [ "$(realpath -m "$folder")" = "$(realpath -m "$prefix")" ]; then
       fail "the new programs would end the backups of ${unit#*/}: replace that unit first, as the upgrade guide says"

@@ -134,6 +134,15 @@ class Installer(ReleaseCase):
             link.unlink()
         self.assertFalse(prefix.exists())
 
+        # The timer is an edited copy, and only the installation has its service.
+        shipped = prefix / "lib/systemd/system"
+        shipped.mkdir(parents=True)
+        (self.folder / "keelson-backup.service").rename(shipped / "keelson-backup.service")
+        link.symlink_to(self.folder / link.name)
+        self.assertIn(f"end the backups of {link.name}", self.command(*install, str(prefix), code=1).stderr)
+        link.unlink()
+        self.command(*install, str(prefix))
+
     def test_another_installation_stays(self):
         self.publish("1.0.0")
         for path in "first/bin/keelsonctl", "second/opt/keelson/data":
