@@ -216,9 +216,11 @@ class OneProcess(MirrorCase):
             done = run(KEELSON, "mirror", f"--data-dir={self.folder}/copy", *words)
             self.assertIn(advice, done.stderr)
             self.assertEqual(done.returncode, 2)
-        self.refused(
-            "absent", KEELSON, "mirror", source, target, f"--source-cacert={self.folder}/absent", f"--data-dir={self.folder}/copy",
-            f"--listen-metrics-urls={self.metrics}", "--allow-unencrypted-backups")
+        absent = self.folder / "absent"
+        for files in [f"--source-cacert={absent}"], [f"--source-cert={absent}", f"--source-key={self.client.key}"]:
+            self.refused(
+                "absent", KEELSON, "mirror", source, target, *files, f"--data-dir={self.folder}/copy",
+                f"--listen-metrics-urls={self.metrics}", "--allow-unencrypted-backups")
 
 
 if __name__ == "__main__":
