@@ -67,7 +67,13 @@ private struct HTTP1Dispatch: Sendable {
 
   /// Sends the request over a pooled connection, or over a new one if `pooled` is nil.
   func send(over pooled: HTTP1ClientConnection?) {
-    let loop = pooled?.channel.eventLoop ?? group.any()
+    if let pooled { return send(over: pooled, on: pooled.channel.eventLoop) }
+    // From another thread, a handshake could fail before the request waits for it, and lose its error.
+    let loop = group.any()
+    loop.execute { send(over: nil, on: loop) }
+  }
+
+  private func send(over pooled: HTTP1ClientConnection?, on loop: any EventLoop) {
     let response = loop.makePromise(of: HTTPResponse.self)
     let timer = loop.scheduleTask(deadline: deadline) {
       response.fail(TransportError(.timeout, "the server did not respond in time"))
