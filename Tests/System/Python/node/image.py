@@ -52,7 +52,7 @@ def serve() -> None:
     parts = json.loads(bash(f"cat {DOCUMENTS}/keelson.cdx.json"))["components"]
     assert "boringssl" in [part["name"] for part in parts]
     # The base's libraries have other versions than the build machine's.
-    assert [part["name"][:10] for part in parts if part["purl"].startswith("pkg:deb/")] == ["librocksdb"]
+    assert sorted(part["name"][:10] for part in parts if part["purl"].startswith("pkg:deb/")) == ["libarchive", "librocksdb"]
     assert "The BoringSSL Authors" in bash(f"cat {DOCUMENTS}/copyright")
     bash(f"test -s {DOCUMENTS}/libraries/librocksdb*")
 
