@@ -98,14 +98,14 @@ class Console(BrowserCase):
 
     def apply_sets(self):
         page, cluster = self.page, self.cluster
-        words = ["--applyset=billing", f"--kubeconfig={cluster.kubeconfig}"]
+        kubeconfig = f"--kubeconfig={cluster.kubeconfig}"
         file = self.folder / "billing.yaml"
         for rate in "seven", "nine":
             items = [manifest("ConfigMap", named("taxes", data={"rate": rate})),
                      manifest("Secret", named("bank", stringData={"password": VALUE + rate}))]
             file.write_text("\n---\n".join(map(json.dumps, items)))
-            cluster.ctl("apply", "-f", file, "--wait", *words)
-        cluster.ctl("kube", "rollback", "--yes", *words)
+            cluster.ctl("kube", "apply", "-f", file, "--wait", "--applyset=billing", kubeconfig)
+        cluster.ctl("kube", "rollback", "billing", "--yes", kubeconfig)
         cluster.must("PATCH", core("configmaps/taxes"), {"data": {"rate": "zero"}})
 
         page.go("#/sets")
