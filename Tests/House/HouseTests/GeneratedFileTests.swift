@@ -11,7 +11,8 @@ struct GeneratedFileTests {
   func current(generator: String) throws {
     let errors = Pipe()
     let process = Process()
-    process.executableURL = ImportDirectionTests.root.appending(path: "scripts/generate/" + generator)
+    let scripts = ImportDirectionTests.root.appending(path: "scripts/generate")
+    process.executableURL = scripts.appending(path: generator)
     process.arguments = ["--check"]
     process.standardError = errors
     try process.run()
