@@ -2,6 +2,7 @@ import Foundation
 import KeelsonHTTPTransport
 import KeelsonProcessHarness
 import KeelsonTestPeers
+import KeelsonTestSupport
 import Testing
 
 @Suite(
@@ -77,7 +78,7 @@ struct ChartServesTests {
   }
 
   @Test(
-    "starts, responds to the probes and keeps its data in the volume",
+    "starts, responds to the probes and keeps its data in the volume", .release,
     arguments: [
       "default", "plain", "tls", "server-tls", "metrics", "everything", "etcd", "encryption",
     ])

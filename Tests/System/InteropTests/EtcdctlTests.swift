@@ -47,7 +47,7 @@ struct EtcdctlTests {
     Pair.report(try await pair.compare([Step("get '' --prefix")]))
   }
 
-  @Test("an exceeded quota: the alarm, and the recovery from it")
+  @Test("an exceeded quota: the alarm, and the recovery from it", .release)
   func quota() async throws {
     let pair = try await Pair(flags: ["--quota-backend-bytes", "4194304"])
     var refusals: [String] = []

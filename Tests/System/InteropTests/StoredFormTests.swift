@@ -79,7 +79,7 @@ struct StoredFormTests {
         let all = try await shell("\(control) \(source) --prefix /registry/pods/")
         #expect(all.output == "---\n# /registry/pods/shop/web\n" + Self.pod)
         #expect(all.errors.hasSuffix("Error: 1 of 2 values cannot be shown\n"))
-        let early = try await shell("\(control) \(source) --rev 1 /registry/pods/shop/web")
+        let early = try await shell("\(control) \(source) --revision 1 /registry/pods/shop/web")
         #expect(early.code == 1)
         #expect(early.errors.contains("holds no key /registry/pods/shop/web"))
       }

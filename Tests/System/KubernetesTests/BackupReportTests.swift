@@ -22,7 +22,7 @@ struct BackupReportTests {
     .enabled(if: getuid() == 0 && access("/usr/bin/nsenter", X_OK) == 0, "mounting needs root"))
   func fullDisk() async throws { try await runPythonTests("backups/defaults", ["FullDisk"]) }
 
-  @Test("say how far back a history reaches, and why")
+  @Test("say how far back a history reaches, and why", .release)
   func reach() async throws { try await runPythonTests("backups/reach", ["Sources"]) }
 
   @Test(

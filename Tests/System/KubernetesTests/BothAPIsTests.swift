@@ -14,7 +14,7 @@ struct BothAPIsTests {
   }
 
   @Test(
-    "a revoked certificate is refused by the etcd API, also on an open watch",
+    "a revoked certificate is refused by the etcd API, also on an open watch", .release,
     arguments: [false, true])
   func revokedCertificate(withAuthentication: Bool) async throws {
     let (folder, port) = (try TemporaryDirectory(), LoopbackPorts.next())
@@ -76,7 +76,8 @@ struct BothAPIsTests {
     #expect(try await watch.wait(seconds: 60) != 0 && !watch.output.contains("late"))
   }
 
-  @Test("a revocation is reported only when every member enforces it, even without the CA")
+  @Test(
+    "a revocation is reported only when every member enforces it, even without the CA", .release)
   func confirmedRevocation() async throws {
     let cluster = try await KubernetesCluster(members: 3)
     let kubeconfig = try String(

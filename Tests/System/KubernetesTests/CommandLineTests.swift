@@ -14,7 +14,7 @@ struct CommandLineTests {
   @Test("status shows a cluster's problems, and only terminals get colour")
   func status() async throws { try await runPythonTests("commands/status") }
 
-  @Test("on a member's machine, keelsonctl reads the member's settings")
+  @Test("on a member's machine, keelsonctl reads the member's settings", .release)
   func memberSettings() async throws { try await runPythonTests("commands/member_settings") }
 
   @Test("exit code 0 means that the command did what its words say", .release)

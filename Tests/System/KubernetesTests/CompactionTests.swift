@@ -58,7 +58,8 @@ struct CompactionTests {
     )
   }
 
-  @Test("a full store reports that, and deletes objects and namespaces that have finalizers")
+  @Test(
+    "a full store reports that, and deletes objects and namespaces that have finalizers", .release)
   func full() async throws {
     let cluster = try await KubernetesCluster(flags: [
       "--quota-backend-bytes", "3000000", "--quota-reserve=off",

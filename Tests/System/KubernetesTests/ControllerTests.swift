@@ -61,7 +61,9 @@ struct ControllerTests {
     #expect(address == "10.96.0.1")
   }
 
-  @Test("dependents of a deleted owner are deleted in the background or foreground, or orphaned")
+  @Test(
+    "dependents of a deleted owner are deleted in the background or foreground, or orphaned",
+    .release)
   func dependents() async throws {
     let cluster = try await KubernetesCluster()
     for cascade in ["background", "foreground", "orphan"] {

@@ -55,7 +55,8 @@ struct ManifestWorkflowTests {
   @Test("a set goes through installation, upgrade, failure and deletion", .release)
   func releases() async throws { try await runPythonTests("manifests/releases") }
 
-  @Test("hooks, outcomes and CRDs follow a model", arguments: TestSettings.seeds(1, long: 3))
+  @Test(
+    "hooks, outcomes and CRDs follow a model", .release, arguments: TestSettings.seeds(1, long: 3))
   func releasesModel(seed: UInt64) async throws {
     try await runSeeded("releases_model", seed: seed)
   }

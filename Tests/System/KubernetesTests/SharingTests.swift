@@ -27,7 +27,7 @@ struct SharingTests {
   }
 
   @Test(
-    "an informer follows grants and revocations, and gets no hidden byte",
+    "an informer follows grants and revocations, and gets no hidden byte", .release,
     arguments: TestSettings.seeds(1, long: 10))
   func informer(seed: UInt64) async throws {
     try await runPythonTests(

@@ -134,7 +134,7 @@ struct AuditedCredentialTests {
   }
 
   @Test(
-    "on a full disk, only blocking mode rejects the audited requests of both APIs",
+    "on a full disk, only blocking mode rejects the audited requests of both APIs", .release,
     arguments: ["batch", "blocking", "blocking-strict"])
   func fullDisk(mode: String) async throws {
     let rules = "{level: Metadata, resources: [{resources: [secrets]}, {group: keelson.dev}]}"

@@ -163,7 +163,9 @@ struct EncryptionAtRestTests {
         .output.contains("! secret/c in default: it cannot be decrypted (aescbc:v1:k1)"))
   }
 
-  @Test("keelsonctl reads with the configuration, and without it writes nothing in clear text")
+  @Test(
+    "keelsonctl reads with the configuration, and without it writes nothing in clear text", .release
+  )
   func commands() async throws {
     let (file, other) = (try KeyFile(["secrets": [new]]), try KeyFile(["secrets": [old, new]]))
     let cluster = try await KubernetesCluster(flags: file.flags)
