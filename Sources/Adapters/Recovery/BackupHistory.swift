@@ -16,6 +16,8 @@ package struct BackupHistory: RecordHistory {
   let compacted: () throws -> Revision
   /// An archive's whole history, which also has the changes before the plan's full backup.
   package let archived: ArchiveHistory?
+  /// Names the timelines that precede an archive's, and have changes after a point.
+  package let earlierTimelines: (RestorePoint) throws -> String?
 
   /// - Parameter name: the snapshot's name for errors.
   package init(_ reader: SnapshotReader, named name: String) {
@@ -28,6 +30,7 @@ package struct BackupHistory: RecordHistory {
     state = { try naming(reader.state) }
     compacted = { try naming(reader.state).compacted }
     archived = nil
+    earlierTimelines = { _ in nil }
   }
 
   package init(_ plan: RestorePlan, in archive: Archive) {
@@ -49,6 +52,7 @@ package struct BackupHistory: RecordHistory {
       return reader.snapshotState.compacted
     }
     archived = ArchiveHistory(upTo: plan, in: archive)
+    earlierTimelines = { try archive.earlierTimelines(than: plan.base.timeline, since: $0) }
   }
 
   package func forEachVersion(of keys: [Bytes], _ body: (RecordVersion) throws -> Void) throws
@@ -67,10 +71,10 @@ package struct BackupHistory: RecordHistory {
   }
 
   package func forEachWrite(
-    below prefix: Bytes, after start: Revision, through last: Revision?,
+    of keys: [Bytes], after start: Revision, through last: Revision?,
     where isWanted: (StoredRecord) -> Bool, body: (StoredRecord, ChangeAuthor?) throws -> Void
   ) throws -> Revision {
-    try scan([prefix], after: start, through: last) {
+    try scan(keys, after: start, through: last) {
       if isWanted($0.record) {
         try body($0.record, $0.author)
       }

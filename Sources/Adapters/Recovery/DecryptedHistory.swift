@@ -34,10 +34,10 @@ package struct DecryptedHistory: RecordHistory {
   }
 
   package func forEachWrite(
-    below prefix: Bytes, after start: Revision, through last: Revision?,
+    of wanted: [Bytes], after start: Revision, through last: Revision?,
     where isWanted: (StoredRecord) -> Bool, body: (StoredRecord, ChangeAuthor?) throws -> Void
   ) async throws -> Revision {
-    try await base.forEachWrite(below: keys.prefix.stored(prefix), after: start, through: last) {
+    try await base.forEachWrite(of: wanted.map(keys.prefix.stored), after: start, through: last) {
       isWanted(keys.readable($0))
     } body: {
       try body(keys.readable($0), $1)
@@ -48,6 +48,16 @@ package struct DecryptedHistory: RecordHistory {
     at wanted: [Bytes], revision: Revision?, where isWanted: (StoredRecord) -> Bool
   ) async throws -> [StoredRecord] {
     let found = try await base.records(at: wanted.map(keys.prefix.stored), revision: revision) {
+      isWanted(keys.readable($0))
+    }
+    return found.map(keys.readable)
+  }
+
+  package func replacedRecords(
+    at wanted: [Bytes], since revision: Revision, where isWanted: (StoredRecord) -> Bool
+  ) async throws -> [StoredRecord] {
+    let found = try await base.replacedRecords(at: wanted.map(keys.prefix.stored), since: revision)
+    {
       isWanted(keys.readable($0))
     }
     return found.map(keys.readable)

@@ -7,9 +7,11 @@ internal import KeelsonSerialization
 internal import KeelsonStoredObjects
 
 extension StoreRecovery {
-  func fill(_ search: inout RecoverySearch, from archive: Archive, own: TimelineID?) async throws
-    -> Findings
-  {
+  /// - Parameter oldest: the first revision of the store's history, if the search has begun there.
+  func fill(
+    _ search: inout RecoverySearch, from archive: Archive, own: TimelineID?,
+    continuing oldest: Revision? = nil
+  ) async throws -> Findings {
     let point = RestorePoint(request.moment)
     var warnings: [ByteString] = []
     let catalog = try catalog(
@@ -21,8 +23,18 @@ extension StoreRecovery {
     if point == .latest {
       try await searchBackwards(&search, through: catalog, in: archive, &findings)
       try check(search, against: catalog.unseenPeriods, &findings)
+      if let oldest, let end = catalog.ranges.last?.end.revision, end < oldest {
+        let gap = "the backups lack the revisions \(end.next) to \(oldest)"
+        // Only objects from the backups have a moment.
+        if let revision = findings.moment?.revision {
+          throw SourceFailure(Self.possibleLoss(gap, suggesting: revision))
+        }
+        findings.warnings.append("warning: \(gap)")
+      }
     } else {
-      findings.moment = try await fill(&search, at: point, of: catalog, in: archive)
+      do {
+        findings.moment = try await fill(&search, at: point, of: catalog, in: archive)
+      } catch { throw Self.error(error, with: warnings) }
     }
     return findings
   }
@@ -164,11 +176,15 @@ extension StoreRecovery {
         "the target has no backups of this store's timeline \(own); choose another with --timeline:"
           + Archive.describe(try archive.catalogs(only: nil)))
     }
-    if try archive.target.directories().count(where: { TimelineID($0) != nil }) > 1 {
-      warnings.append(
-        "note: the target has other timelines, such as those from before a restore; --timeline selects one"
-      )
+    if let earlier = try archive.earlierTimelines(than: own, since: RestorePoint(request.moment)) {
+      warnings.append("note: \(earlier)")
     }
     return catalog
+  }
+
+  /// Returns an error with the notes that may explain it.
+  static func error(_ error: any Error, with notes: [ByteString]) -> any Error {
+    if notes.isEmpty { return error }
+    return SourceFailure((["\(error)"] + notes.map(String.init)).joined(separator: "\n"))
   }
 }

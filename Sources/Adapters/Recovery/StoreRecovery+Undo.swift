@@ -9,35 +9,33 @@ internal import KeelsonStoredObjects
 extension StoreRecovery {
   /// A history, and the revisions of a period in it.
   private struct Period {
-    var history: DecryptedHistory
+    var history: any RecordHistory
     var findings: Findings
     var start: Revision
     /// Nil if the period lasts until now.
     var end: Revision?
     /// Whether the history ends before the live store does.
     var isBackup: Bool
+    /// Names the writes of the period that neither the backups nor the store's history have.
+    var gap: String?
   }
 
   /// Returns the goal that reverses the selected writes.
   func findWrites(_ undo: UndoRequest, in origin: Origin) async throws -> (RecoveryGoal, Findings) {
     let period =
       switch origin {
-      case .history: try await periodInStore(until: undo.until)
+      case .history: try await ownPeriod(until: undo.until)
       case .snapshot(let snapshot, let name):
         try await period(in: snapshot, named: name, until: undo.until)
-      case .archive(let archive, let own): try period(in: archive, own: own, until: undo.until)
+      case .archive(let archive, let own):
+        try await period(in: archive, own: own, until: undo.until)
       }
     if let end = period.end, end < period.start {
       throw SourceFailure("the period ends before it starts")
     }
 
-    var log = try await WriteLog(after: period.start, of: period.history)
-    if period.isBackup {
-      try await log.addDifferences(from: period.history, to: store)
-    }
     let served = try await store.table()
-    var selection = try request.selection(of: undo, in: log.kinds(besides: served))
-    selection.end = period.end
+    let (log, selection) = try await read(undo, in: period, served: served)
     var search = UndoSearch(selection, in: log, served: served)
     await search.addVersions(from: period.history, root: keys.prefix.root)
 
@@ -58,7 +56,32 @@ extension StoreRecovery {
       findings.surroundings = accident.map(RecoveryReport.Surroundings.init)
     }
 
-    return (search.goal, findings)
+    var goal = search.goal
+    if let gap = period.gap {
+      goal.noteGap(ByteString(gap))
+    }
+    return (goal, findings)
+  }
+
+  private func read(_ undo: UndoRequest, in period: Period, served: ResourceTable) async throws
+    -> (WriteLog, WriteSelection)
+  {
+    var log: WriteLog
+    if period.isBackup {
+      // Only a comparison of all objects shows what a deletion has taken along.
+      log = try await WriteLog(after: period.start, of: period.history)
+      try await log.addDifferences(from: period.history, to: store)
+    } else {
+      log = try await WriteLog(ofCRDsAfter: period.start, in: period.history)
+    }
+
+    let table = log.kinds(besides: served)
+    var selection = try request.selection(of: undo, in: table)
+    selection.end = period.end
+    if !period.isBackup {
+      try await log.add(selection, table, from: period.history)
+    }
+    return (log, selection)
   }
 
   private func requireStart() throws -> PastMoment {
@@ -68,27 +91,36 @@ extension StoreRecovery {
     return moment
   }
 
-  private func periodInStore(until: PastMoment?) async throws -> Period {
-    // Swift 6.2 does not infer this isolation for a local function.
-    nonisolated(nonsending) func revision(at moment: PastMoment, flag: String) async throws
-      -> Revision
-    {
-      // The store may be younger than the period.
-      if case .time = moment, try await history.revision(at: moment) == nil,
-        let first = try await history.revision(at: .revision(Revision(1)))
-      {
-        return first
+  /// Returns the period in the store's history, continued into its backups if it starts earlier.
+  private func ownPeriod(until: PastMoment?) async throws -> Period {
+    let moment = try requireStart()
+    guard let start = try await revisionInStore(at: moment) else {
+      let period = try await inBackups(after: history.refusal(of: moment, flag: "--since")) {
+        try await self.period(in: $0, own: $1, until: until)
       }
-      return try await history.requireRevision(at: moment, flag: flag, hint: "; add \(olderStates)")
+      guard let gap = period.gap else { return period }
+      throw SourceFailure(
+        "nothing was written, because \(gap). Choose a later start. With --from-backups, all"
+          + " differences from the state before the gap count as writes without an author")
     }
 
     var period = Period(
-      history: history, findings: Findings(source: "the store's history"),
-      start: try await revision(at: requireStart(), flag: "--since"), isBackup: false)
+      history: history, findings: Findings(source: "the store's history"), start: start,
+      isBackup: false)
     if let until {
-      period.end = try await revision(at: until, flag: "--until")
+      guard let end = try await revisionInStore(at: until) else {
+        throw SourceFailure("the period ends before it starts")
+      }
+      period.end = end
     }
     return period
+  }
+
+  private func revisionInStore(at moment: PastMoment) async throws -> Revision? {
+    if let revision = try await history.revision(at: moment) { return revision }
+    // The store may be younger than the period.
+    guard case .time = moment else { return nil }
+    return try await history.revision(at: .revision(Revision(1)))
   }
 
   /// Without a start, the period is all that has happened since the snapshot.
@@ -113,32 +145,53 @@ extension StoreRecovery {
     return period
   }
 
-  private func period(in archive: Archive, own: TimelineID?, until: PastMoment?) throws -> Period {
+  private func period(in archive: Archive, own: TimelineID?, until: PastMoment?) async throws
+    -> Period
+  {
     var warnings: [ByteString] = []
     let catalog = try catalog(in: archive, .all, own: own, &warnings)
     let point = RestorePoint(try requireStart())
-    let first = try archive.plan(to: point, in: catalog.timeline)
-    let whole = catalog.chain(from: first.base)
-    func revision(at point: RestorePoint) throws -> Revision {
-      if case .revision(let revision) = point { return revision }
-      return try archive.moment(of: whole.stopping(at: point)).revision
+    let archived: ArchivedPeriod
+    do { archived = try ArchivedPeriod(after: point, in: catalog, of: archive, keys) } catch {
+      throw Self.error(error, with: warnings)
     }
-
-    let start = try revision(at: point)
-    for unseen in catalog.unseenPeriods where unseen.end.map({ $0.revision > start }) ?? true {
-      warnings.append("warning: \(unseen.warning)")
-    }
-    if let gap = catalog.gap(after: whole) {
-      warnings.append("warning: \(gap)")
-    }
-    warnings.append(
-      "note: the backups end at \(whole.endTime.text); later changes are found by a comparison, without their authors"
-    )
 
     let source = "timeline \(catalog.timeline) of \(archive.target)"
-    return Period(
-      history: DecryptedHistory(BackupHistory(whole, in: archive), keys),
-      findings: Findings(source: source, warnings: warnings), start: start,
-      end: try until.map { try revision(at: RestorePoint($0)) }, isBackup: true)
+    var period = Period(
+      history: archived.history, findings: Findings(source: source, warnings: warnings),
+      start: archived.start, isBackup: true)
+    let seam = archived.last.end.revision
+    let oldest = catalog.timeline == own ? try await history.reach().oldest : nil
+    if oldest != nil, let until {
+      // The store has the times of the changes that are not uploaded yet.
+      period.end = try await history.revision(at: until)
+    }
+    period.end = try period.end ?? until.map { try archived.revision(at: RestorePoint($0)) }
+
+    for unseen in catalog.unseenPeriods where unseen.end?.revision ?? seam.next > period.start {
+      period.findings.warnings.append("warning: \(unseen.warning)")
+    }
+
+    if let oldest, oldest <= seam {
+      period.history = JoinedHistory(older: period.history, seam: seam, newer: history)
+      period.findings.source += " and the store's history"
+      period.isBackup = false
+      return period
+    }
+
+    let gap =
+      oldest.map {
+        "the backups lack the changes after revision \(seam), and the store's history begins at \($0)"
+      }
+      ?? catalog.gap(after: archived.last)
+    if period.end ?? seam >= seam {
+      period.gap = gap
+    } else if let gap {
+      period.findings.warnings.append("warning: \(gap)")
+    }
+    period.findings.warnings.append(
+      "note: the backups end at \(archived.last.endTime.text); later changes are found by a comparison, without their authors"
+    )
+    return period
   }
 }

@@ -62,8 +62,10 @@ package struct StoreRecovery {
   let keys: EncryptionKeys
   let store: any WritableObjectStore
   let history: DecryptedHistory
-  /// The flags that select older states than the history has.
+  /// The advice for older states than the history has, if the store has no backups.
   let olderStates: String
+  /// Opens the store's own backups, if it has any. It is called only if the history does not suffice.
+  package var openBackups: () async throws -> (archive: Archive, own: TimelineID)? = { nil }
   /// Whether the members are known to have the key of a value that `keys` cannot decrypt.
   package var membersDecrypt: (StoredRecord) -> Bool = { _ in false }
 
@@ -89,31 +91,6 @@ package struct StoreRecovery {
       }
     goal.overwrites = request.overwrites
     return try await prepare(goal, findings, expecting: request.expectedPlan)
-  }
-
-  private func findObjects(in origin: Origin) async throws -> (RecoveryGoal, Findings) {
-    var search = try request.search(in: await store.table())
-    search.storageRoot = keys.prefix.root
-    var findings = try await fill(&search, from: origin)
-    if search.isBehindHistory {
-      findings.warnings.append(
-        "warning: the store's history has a later state than the backup; to take that, leave out \(olderStates)"
-      )
-    }
-    if let note = search.reusedNamesNote { findings.warnings.append(note) }
-    if let lost = search.missing.first(where: { $0.name != nil })
-      ?? (search.objects.isEmpty && search.undecided.isEmpty ? search.missing.first : nil)
-    {
-      let error = await notFound(lost, in: findings.source, origin)
-      throw SourceFailure(([error] + findings.warnings.map(String.init)).joined(separator: "\n"))
-    }
-
-    let revisions = search.revisions.union([findings.moment?.revision].compactMap(\.self)).sorted()
-    let span = revisions.count > 1 ? " at revisions \(revisions[0]) to " : " at revision "
-    findings.source += revisions.last.map { "\(span)\($0)" } ?? ""
-    findings.source += findings.moment.map { ", written by \($0.time.text)" } ?? ""
-    findings.surroundings = search.widerAccident.map(RecoveryReport.Surroundings.init)
-    return (search.goal, findings)
   }
 
   /// Compares the same objects with the store again. Their history may be compacted by now.
@@ -199,47 +176,5 @@ package struct StoreRecovery {
     var report = preparation.report
     report.describe(preparation.plan, showsContents: request.showsContents)
     return report
-  }
-
-  private func fill(_ search: inout RecoverySearch, from origin: Origin) async throws -> Findings {
-    var (states, name, isBackup) = (history, "the store's history", false)
-    switch origin {
-    case .history: break
-    case .archive(let archive, let own): return try await fill(&search, from: archive, own: own)
-    case .snapshot(let snapshot, let snapshotName):
-      states = DecryptedHistory(snapshot, keys)
-      name = snapshotName
-      isBackup = true
-    }
-
-    if let moment = request.moment {
-      let revision = try await states.requireRevision(
-        at: moment, in: name, hint: isBackup ? "" : "; add \(olderStates)")
-      try await search.addObjects(at: revision, in: states)
-    } else if isBackup {
-      try await search.addDeletedObjects(inBackup: states, of: history)
-      return Findings(source: name, warnings: try await search.addUndeletedObjects(in: states))
-    } else {
-      try await search.addDeletedObjects(in: states)
-    }
-    return Findings(source: name)
-  }
-
-  private func notFound(_ selection: RecoverySearch.Selection, in source: String, _ origin: Origin)
-    async -> String
-  {
-    let title =
-      selection.name.map(selection.type.title) ?? "matching \(selection.type.qualifiedName)"
-    let place = selection.namespace.map { " in the namespace \($0)" } ?? ""
-    guard request.moment == nil else { return "\(source) has no \(title)\(place) at that point" }
-    guard case .history = origin else {
-      let condition: String = selection.name == nil ? " that the store lacks" : ""
-      return "\(source) has no \(title)\(place)\(condition)" + (await searchedPeriod(of: origin))
-    }
-    let period = await searchedPeriod(
-      of: origin, hint: ". For an older deletion, add \(olderStates)")
-    return "\(source) has no deletion of \(title)\(place)\(period)."
-      + " For an earlier state of a live object, add --at or --revision."
-      + " Otherwise check the name and the namespace: 'history --since 1h' lists recent changes"
   }
 }

@@ -51,7 +51,7 @@ extension Revocation {
     }
     var names: Set<ByteString> = []
     _ = try await history.forEachWrite(
-      below: keys.prefix.root, after: compacted, through: nil,
+      of: [keys.prefix.root], after: compacted, through: nil,
       where: { record in !routine.contains { record.key.starts(with: $0) } },
       body: { _, author in
         if let author { names.formUnion([author.user, author.impersonator]) }

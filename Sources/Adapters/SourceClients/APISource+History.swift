@@ -14,16 +14,18 @@ extension APISource {
       historyQuery(object.type, in: object.namespace) + [
         ("name", object.name), selection.sinceParameter,
       ]
-    try await pages(query: query) {
-      items.append($0)
-    } read: {
-      let page = try await history($0)
-      if gaps.compacted == .zero {
-        gaps.compacted = Revision(page.number("compactedRevision"))
-        backups = page["backupsBefore"]?.integerValue
-        gaps.reportedReach = HistoryReach(page["reach"])
+    if selection.timeline == nil {
+      try await pages(query: query) {
+        items.append($0)
+      } read: {
+        let page = try await history($0)
+        if gaps.compacted == .zero {
+          gaps.compacted = Revision(page.number("compactedRevision"))
+          backups = page["backupsBefore"]?.integerValue
+          gaps.reportedReach = HistoryReach(page["reach"])
+        }
+        return page
       }
-      return page
     }
 
     var (compacted, older) = (gaps.compacted, [Value]())
@@ -77,6 +79,12 @@ extension APISource {
       return wantsMore
     }
 
+    if selection.timeline != nil {
+      try await readBackups(before: nil, query, selection, &gaps, pass)
+      gaps.warnings += unlisted
+      return gaps
+    }
+
     var page = try await history(query)
     gaps.add(of: page, for: selection)
     while pass(page.list("items")), let before = page["before"]?.integerValue {
@@ -98,15 +106,18 @@ extension APISource {
     before start: Int64?, _ query: Parameters, _ selection: HistoryQuery, _ gaps: inout HistoryGaps,
     _ body: ([Value]) -> Bool
   ) async throws {
-    guard start != nil, selection.usesBackups || selection.since != nil else {
+    // Another timeline is read from its end.
+    var next = selection.timeline == nil ? start : Int64.max - 1
+    guard next != nil, selection.needsBackups(before: gaps.reach) else {
       gaps.hasBackups = start != nil
       if selection.usesBackups, gaps.compacted != .zero, selection.since == nil {
         throw SourceFailure("--from-backups: the member has no --backup-target")
       }
       return
     }
-    var next = start
+
     gaps.compacted = .zero
+    let query = query + [("timeline", selection.timeline.map { "\($0)" } ?? "")]
     while let before = next {
       let page = try await history(query + [("backups", "true"), ("before", ByteString(before))])
       gaps.add(of: page, for: selection)
@@ -120,6 +131,7 @@ extension HistoryGaps {
   fileprivate mutating func add(of page: Value, for selection: HistoryQuery) {
     if selection.omitsControllers { controllerChanges += Int(page.number("controllerChanges")) }
     if page["isInterrupted"] == true { isInterrupted = true }
+    earlierTimelines = page["earlierTimelines"]?.string ?? earlierTimelines
     let omission = page["omitted"]?.string.map { "the list lacks \($0)" as ByteString }
     for case let warning? in [page["gap"]?.string, omission] where !warnings.contains(warning) {
       warnings.append(warning)
@@ -128,6 +140,12 @@ extension HistoryGaps {
 }
 
 extension HistoryQuery {
+  /// The member offers its backups only if its history lacks the time `since`.
+  fileprivate func needsBackups(before reach: HistoryReach) -> Bool {
+    let endsEarlier = until.map { $0.components.seconds <= reach.seconds ?? .max } ?? false
+    return usesBackups || timeline != nil || since != nil || endsEarlier
+  }
+
   fileprivate var sinceParameter: (String, ByteString) {
     ("since", since.map { PastMoment.time($0, text: "").parameter } ?? "")
   }

@@ -35,6 +35,21 @@ package struct EtcdHistory: RecordHistory {
           StoredRecord(record), number: record.version, isCompacted: isCompacted, time: time,
           author: author))
     }
+    // Only a watch has the changes below a prefix in the order in which a list of changes shows them.
+    if !keys.contains(where: { $0.last == Self.slash }), let first = keys.first,
+      try await hasIndex(probing: first)
+    {
+      let oldest = try await client.historyStart().revision
+      compacted = oldest > Revision(1) ? oldest : .zero
+      for key in keys where compacted != .zero {
+        try await forEach(at: key, revision: compacted) { try await pass($0, isCompacted: true) }
+      }
+      try await forEachIndexed(of: keys, after: oldest, through: Revision(.max)) {
+        try await pass($0)
+      }
+      return compacted
+    }
+
     let oldVersion = try await oldEtcdVersion()
     // An old etcd sends all its history for each watch, so one watch serves all keys.
     let groups = oldVersion == nil || keys.isEmpty ? keys.map { [$0] } : [keys]
@@ -66,18 +81,46 @@ package struct EtcdHistory: RecordHistory {
   }
 
   package func forEachWrite(
-    below prefix: Bytes, after start: Revision, through last: Revision?,
+    of keys: [Bytes], after start: Revision, through last: Revision?,
     where isWanted: (StoredRecord) -> Bool, body: (StoredRecord, ChangeAuthor?) throws -> Void
   ) async throws -> Revision {
-    let current = try await client.range(RangeRequest(.key(prefix))).header.revision
-    let end = min(current, last ?? current)
-    try await follow([prefix], from: start.next, to: end, oldEtcdVersion()) { pair in
+    guard let first = keys.first else { return start }
+    // Swift 6.2 does not infer this isolation for a local function.
+    nonisolated(nonsending) func pass(_ pair: KeyValue) async throws {
       let record = StoredRecord(pair)
       if isWanted(record) {
         try await body(record, author(of: pair))
       }
     }
+    if try await hasIndex(probing: first) {
+      return try await forEachIndexed(of: keys, after: start, through: last ?? Revision(.max)) {
+        try await pass($0)
+      }
+    }
+
+    // The server reads all its history for each watch, so one watch serves all keys.
+    let scope = KeyScope(keys)
+    let watched = Self.folder(of: keys)
+    let current = try await client.range(RangeRequest(.key(watched))).header.revision
+    let end = min(current, last ?? current)
+    try await follow([watched], from: start.next, to: end, oldEtcdVersion()) {
+      if scope.covers($0.key) { try await pass($0) }
+    }
     return end
+  }
+
+  package func replacedRecords(
+    at keys: [Bytes], since revision: Revision, where isWanted: (StoredRecord) -> Bool
+  ) async throws -> [StoredRecord] {
+    guard let first = keys.first, try await hasIndex(probing: first) else {
+      return try await records(at: keys, revision: revision, where: isWanted)
+    }
+    var records: [StoredRecord] = []
+    try await forEachIndexed(of: keys, after: revision, through: nil) {
+      let record = StoredRecord($0)
+      if isWanted(record) { records.append(record) }
+    }
+    return records
   }
 
   package func records(
@@ -130,6 +173,55 @@ package struct EtcdHistory: RecordHistory {
       if error.code == .unimplemented { return nil }
       throw error
     }
+  }
+
+  /// Whether the server finds versions by their keys, which etcd and release 0.4.0 do not.
+  private func hasIndex(probing key: Bytes) async throws(KeelsonError) -> Bool {
+    do {
+      _ = try await client.versions(
+        of: .key(key), after: Revision(.max), through: nil, continuing: nil)
+      return true
+    } catch {
+      guard error.code == .unimplemented else { throw error }
+      return false
+    }
+  }
+
+  /// - Parameter last: nil for the replaced versions.
+  /// - Returns: the last revision that was read.
+  @discardableResult
+  private func forEachIndexed(
+    of keys: [Bytes], after start: Revision, through last: Revision?,
+    _ body: (KeyValue) async throws -> Void
+  ) async throws -> Revision {
+    var end: Revision?
+    for key in keys {
+      var previous: KeyValue?
+      repeat {
+        let page = try await client.versions(
+          of: Self.selection(key), after: start, through: end ?? last, continuing: previous)
+        // All pages must end at the same revision, although different members may serve them.
+        let readable = page.header.revision
+        end = end ?? last.map { min($0, readable) }
+        guard readable >= end ?? readable else {
+          throw SourceFailure("a member is still applying a large deletion; try again")
+        }
+
+        let records = page.records
+        for record in records { try await body(record) }
+        previous = page.hasMore ? records.last : nil
+      } while previous != nil
+    }
+    return end ?? start
+  }
+
+  /// Returns the only key, or the longest prefix that all keys have.
+  private static func folder(of keys: [Bytes]) -> Bytes {
+    guard keys.count > 1 else { return keys[0] }
+    let common = keys.reduce(keys[0][...]) { common, key in
+      common.prefix(zip(common, key).prefix { $0 == $1 }.count)
+    }
+    return Bytes(common.prefix(through: common.lastIndex(of: slash) ?? 0))
   }
 
   private static func selection(_ key: Bytes) -> KeySelection {

@@ -67,6 +67,8 @@ extension StoreSource {
         gaps.reportedReach = HistoryReach(oldest: omissions.compacted, cause: .backup)
         gaps.warnings = omissions.warnings.map { ByteString($0) }
         gaps.isInterrupted = omissions.isInterrupted
+        let start = RestorePoint(since.map { .time($0, text: "") })
+        gaps.earlierTimelines = try backup.earlierTimelines(start).map { ByteString($0) }
         return gaps
       }
     }

@@ -13,6 +13,8 @@ package struct HistoryQuery {
   package var namespace: ByteString?
   /// Whether a member reads its backup target too. `since` implies it, if the store lacks that period.
   package var usesBackups = false
+  /// The timeline in a member's backup target that is read in place of the store's history.
+  package var timeline: TimelineID?
   /// Whether a list of changes only counts the work of controllers. Every source must do so, or fail.
   package var omitsControllers = false
 
@@ -36,6 +38,8 @@ package struct HistoryGaps {
   package var warnings: [ByteString] = []
   /// Whether changes are missing within the history, and not only before its start. A warning names them.
   package var isInterrupted = false
+  /// Names the timelines that have changes of the period from before a restore.
+  package var earlierTimelines: ByteString?
   /// What the source has reported about its oldest revision.
   package var reportedReach: HistoryReach?
 

@@ -115,9 +115,16 @@ extension RecordHistory {
     hint: String = ""
   ) async throws -> Revision {
     if let revision = try await revision(at: moment) { return revision }
+    throw SourceFailure(await refusal(of: moment, flag: flag, in: source) + hint)
+  }
+
+  /// Says that a moment is older than the history, and how far back that reaches.
+  package func refusal(
+    of moment: PastMoment, flag: String, in source: String = "the store's history"
+  ) async -> String {
     // A user who may read only some keys of an etcd cannot find out its reach.
     let refusal =
       (try? await reach())?.refusal(by: source) ?? "\(source) does not reach back that far"
-    throw SourceFailure("\(moment.argument(flag)): \(refusal)\(hint)")
+    return "\(moment.argument(flag)): \(refusal)"
   }
 }

@@ -20,11 +20,15 @@ package protocol RecordHistory {
     below prefix: Bytes, in revisions: ClosedRange<Revision>, _ body: (StoredRecord) -> Void)
     async throws
 
-  /// Like `forEachChange`, but with authors, which can cost a request for each wanted change.
+  /// Passes the writes to some keys to `body`, oldest first for each key. An author can cost a
+  /// request for each wanted write.
+  ///
+  /// A member finds them in its index. Other histories read all writes of the period.
+  /// - Parameter keys: none of them may cover another.
   /// - Parameter last: nil, or a revision in the future, for all that the history has.
   /// - Returns: the last revision that was read.
   func forEachWrite(
-    below prefix: Bytes, after start: Revision, through last: Revision?,
+    of keys: [Bytes], after start: Revision, through last: Revision?,
     where isWanted: (StoredRecord) -> Bool,
     body: (_ record: StoredRecord, _ author: ChangeAuthor?) throws -> Void
   ) async throws -> Revision
@@ -34,8 +38,21 @@ package protocol RecordHistory {
     at keys: [Bytes], revision: Revision?, where isWanted: (StoredRecord) -> Bool
   ) async throws -> [StoredRecord]
 
+  /// Like `records`, but it may leave out those that have not been written or deleted since.
+  func replacedRecords(
+    at keys: [Bytes], since revision: Revision, where isWanted: (StoredRecord) -> Bool
+  ) async throws -> [StoredRecord]
+
   /// Returns the revision of a moment, or nil if the history does not reach back that far.
   func revision(at moment: PastMoment) async throws -> Revision?
+}
+
+extension RecordHistory {
+  package func replacedRecords(
+    at keys: [Bytes], since revision: Revision, where isWanted: (StoredRecord) -> Bool
+  ) async throws -> [StoredRecord] {
+    try await records(at: keys, revision: revision, where: isWanted)
+  }
 }
 
 package struct RecordVersion {

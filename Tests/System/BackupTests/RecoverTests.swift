@@ -78,9 +78,6 @@ struct RecoverTests {
     try await cluster.kubectl("delete namespace shop")
     if source != "history" {
       try await control(cluster.endpoints + ["compaction", "\(try await cluster.archive())"])
-      #expect(
-        try await recover("namespace/shop --yes", cluster).errors.contains(
-          "add --from-backups, --backup-target or --snapshot"))
       // The newest full backup has no trace of the namespace.
       try storage.addKey()
       try await cluster.waitForLog("a full backup is complete", count: 2)

@@ -54,5 +54,6 @@ enum Method {
   static let timeOf = "/keelson.v1.History/TimeOf"
   static let reach = "/keelson.v1.History/Reach"
   static let authorOf = "/keelson.v1.History/AuthorOf"
+  static let versions = "/keelson.v1.History/Versions"
   static let health = "/grpc.health.v1.Health/Check"
 }

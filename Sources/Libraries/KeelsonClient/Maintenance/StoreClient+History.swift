@@ -46,6 +46,26 @@ extension StoreClient {
     return (Revision(Int64(field("revision")) ?? 1), Int64(field("seconds")), field("cause"))
   }
 
+  /// Returns a page of the versions of some keys after a revision, in key order and oldest first.
+  /// A deletion has the version 0, and the header has the last revision that the member could read.
+  /// - Parameter last: the last revision of the writes. With nil, the page has instead the state at
+  ///   `start` of the keys that have changed since.
+  /// - Parameter previous: the last record of the previous page.
+  package func versions(
+    of keys: KeySelection, after start: Revision, through last: Revision?,
+    continuing previous: KeyValue?
+  ) async throws(KeelsonError) -> RangeResponse {
+    var request = Etcdserverpb_RangeRequest()
+    request.key = .init(previous?.key ?? keys.key)
+    request.rangeEnd = .init(keys.rangeEnd)
+    request.revision = start.rawValue
+    request.maxModRevision = last?.rawValue ?? 0
+    request.minModRevision = previous?.modRevision.rawValue ?? 0
+    return RangeResponse(
+      try await call(
+        Method.versions, request, repeating: .always, needsLeader: true, timeout: .standard))
+  }
+
   /// Returns who wrote or deleted the key of a Kubernetes object at a revision; nil if that is not recorded.
   package func author(of key: Bytes, at revision: Revision) async throws(KeelsonError)
     -> ChangeAuthor?

@@ -11,6 +11,7 @@ package enum RecoveryNotice: Hashable, Sendable {
     case deletionBeganEarlier(ByteString)
     case unmatchable([ByteString])
     case noSelectedWrite(ByteString)
+    case gap(ByteString)
 
     case volumeMayBeErased(ByteString)
     case volumeIsGone(ByteString)
@@ -110,6 +111,8 @@ extension RecoveryNotice.Omission {
       "\(object) was deleted with its replaced owner before it could be overwritten; check its dependents and its data"
     case .deletionBeganEarlier(let object):
       "the deletion of \(object) began before the period; choose an earlier start"
+    case .gap(let reason):
+      "some writes of the period are known only by their result, because \(reason)"
     case .noSelectedWrite(let object): "\(object) has no change that matches"
     case .unmatchable(let objects):
       "the selection may include \(objects.listed), which cannot be decrypted; give an "

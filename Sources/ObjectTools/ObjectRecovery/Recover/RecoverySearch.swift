@@ -52,6 +52,10 @@ package struct RecoverySearch {
   /// Named objects in the last state of a backup that the store still has. They are taken only if
   /// no deletion turns up, because they may be replacements for the deleted objects.
   private var undeleted: [Bytes: PastObject] = [:]
+  /// False if the user has not asked for a backup, and so expects only deleted objects.
+  private var takesUndeleted = true
+  /// Whether a selected object has been deleted, even if it exists again.
+  private var hasSeenDeletion = false
   private var surroundings: WiderAccident?
 
   package init(_ selections: [Selection], in table: ResourceTable, filter: ((Value) -> Bool)?) {
@@ -77,7 +81,19 @@ package struct RecoverySearch {
     updateMissing()
   }
 
-  /// Does the same for a backup, whose last objects may have been deleted since. Backups must be
+  /// The selection for whose lack the command fails: a name, or a selector if nothing was found.
+  package var unsatisfied: Selection? {
+    missing.first { $0.name != nil } ?? (objects.isEmpty && undecided.isEmpty ? missing.first : nil)
+  }
+
+  /// Prepares to search the backups after the store's history, and returns whether that may help.
+  package mutating func continueBeforeHistory() -> Bool {
+    takesUndeleted = false
+    // A repeated command with a selector must not go on to objects that were deleted long before.
+    return unsatisfied?.name != nil || !hasSeenDeletion
+  }
+
+  /// Adds deleted objects from a backup, whose last ones may have been deleted since. Backups must be
   /// searched from the newest to the oldest, and `addUndeletedObjects` must follow.
   package mutating func addDeletedObjects(
     inBackup backup: some RecordHistory, of history: some RecordHistory
@@ -152,7 +168,7 @@ package struct RecoverySearch {
   package mutating func addUndeletedObjects(in backup: some RecordHistory) async throws
     -> [ByteString]
   {
-    let roots = missing.compactMap { undeleted[$0.key] }
+    let roots = takesUndeleted ? missing.compactMap { undeleted[$0.key] } : []
     try await add(roots.map { ($0, nil) }, in: backup)
     updateMissing()
     return roots.map {
@@ -168,6 +184,7 @@ package struct RecoverySearch {
     for deletion in versions.deleted.values.sorted(by: { $0.lastRevision < $1.lastRevision }) {
       let key = deletion.record.key
       guard !superseded.contains(key), let object = selected(deletion.record) else { continue }
+      hasSeenDeletion = true
       guard object.isNamed || versions.alive[key] == nil else {
         if !versions.has(deletion.record) { displaced.insert(object.fullTitle) }
         continue

@@ -82,7 +82,8 @@ package struct UndoSearch {
     }
     guard let first = deleted.min(by: { $0.revision < $1.revision }),
       var accident = try await WiderAccident(
-        around: [first], in: history, compacted: history.reach().oldest, goal.table),
+        around: [first], in: history, compacted: history.reach().oldest, goal.table,
+        beginningBefore: start),
       accident.start < start
     else { return nil }
 

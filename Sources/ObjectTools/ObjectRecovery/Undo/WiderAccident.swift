@@ -24,21 +24,39 @@ package struct WiderAccident: Sendable {
 
   /// - Parameter deleted: objects, each with the revision before its deletion, in that order.
   /// - Parameter compacted: the revision up to which the history is compacted.
+  /// - Parameter start: if set, the result is nil unless the run begins before it.
   init?(
     around deleted: [(object: PastObject, revision: Revision)], in history: some RecordHistory,
-    compacted: Revision, _ table: ResourceTable
+    compacted: Revision, _ table: ResourceTable, beginningBefore start: Revision? = nil
   ) async throws {
     guard let first = deleted.first, let last = deleted.last else { return nil }
     let homes = Set(
       deleted.map {
         WriteSelection.home(of: $0.object.record.objectOrStandIn($0.object.type), $0.object.type)
       })
-    let log = try await WriteLog(
-      after: max(compacted, Revision(max(1, first.revision.rawValue - Self.revisionsMax))),
-      through: Revision(last.revision.rawValue + Self.revisionsMax),
-      in: Set(homes.compactMap(\.self)),
-      of: history)
-    self.init(around: last.revision, at: homes, log.attributed(log.kinds(besides: table)))
+    let places = table.prefixes(in: Set(homes.compactMap(\.self)))
+
+    // Swift 6.2 does not infer this isolation for a local function.
+    nonisolated(nonsending) func search(before: Int64, after: Int64) async throws -> Self? {
+      let log = try await WriteLog(
+        after: max(compacted, Revision(max(1, first.revision.rawValue - before))),
+        through: Revision(last.revision.rawValue + after), at: places, of: history)
+      return Self(around: last.revision, at: homes, log.attributed(log.kinds(besides: table)))
+    }
+
+    // Most runs are short, and the writes far from them should cost nothing.
+    let near = Self.revisionsMax / 10
+    func margin(forRunOf length: Int64) -> Int64 { length > near / 2 ? Self.revisionsMax : near }
+    if let start {
+      guard let earlier = try await search(before: near, after: 1), earlier.start < start else {
+        return nil
+      }
+    }
+    guard let run = try await search(before: near, after: near) else { return nil }
+
+    let before = margin(forRunOf: first.revision.rawValue - run.start.rawValue)
+    let after = margin(forRunOf: run.end.rawValue - last.revision.rawValue)
+    self = max(before, after) == near ? run : try await search(before: before, after: after) ?? run
   }
 
   /// - Parameter homes: the namespaces, and nil for the objects that belong to none.

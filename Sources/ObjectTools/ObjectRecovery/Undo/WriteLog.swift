@@ -23,8 +23,11 @@ package struct WriteLog: Sendable {
 
   private static let root = Bytes(ResourceType.root.utf8)
 
+  let start: Revision
   /// The last revision of the history.
-  private var end: Revision
+  private(set) var end: Revision
+  /// The keys whose writes it has read.
+  private(set) var scope = KeyScope()
   /// The same, or that of the live store after a comparison with it.
   package private(set) var newest: Revision
   private(set) var entries: [Entry] = []
@@ -37,31 +40,71 @@ package struct WriteLog: Sendable {
   private var byteCount = 0
 
   /// - Parameter last: nil to read all that the history has.
-  /// - Parameter namespaces: the only ones to read, besides the cluster-scoped objects; nil for all.
+  /// - Parameter keys: the keys and prefixes to read; nil for all objects.
   package init(
-    after start: Revision, through last: Revision? = nil, in namespaces: Set<ByteString>? = nil,
+    after start: Revision, through last: Revision? = nil, at keys: [Bytes]? = nil,
     of history: some RecordHistory
   ) async throws {
+    self.start = start
     end = start
     newest = start
+    end = max(start, try await read(keys ?? [Self.root], through: last, from: history))
+    newest = end
+  }
+
+  /// Adds the writes to further keys and prefixes.
+  /// - Parameter only: the keys among them that are wanted; nil for all.
+  mutating func add(_ keys: [Bytes], only: Set<Bytes>? = nil, from history: some RecordHistory)
+    async throws
+  {
+    try await read(keys, only: only, through: end, from: history)
+  }
+
+  /// Returns the last revision that it has read.
+  @discardableResult
+  private mutating func read(
+    _ wanted: [Bytes], only: Set<Bytes>? = nil, through last: Revision?,
+    from history: some RecordHistory
+  ) async throws -> Revision {
+    let known = scope
+    let places = Self.cheapest(only, in: KeyScope(wanted.filter { !known.covers($0) }).keys)
+    if places.isEmpty { return end }
+    let count = entries.count
 
     // Both closures change the log, and they never run at the same time.
     let reader = Reader(self)
-    let read = try await history.forEachWrite(below: Self.root, after: start, through: last) {
-      Self.isKey($0.key, in: namespaces) && reader.log.admits($0)
+    let read = try await history.forEachWrite(of: places, after: start, through: last) {
+      only?.contains($0.key) != false && !known.covers($0.key) && reader.log.admits($0)
     } body: {
       try reader.log.append(Entry(record: $0, author: $1))
     }
     self = reader.log
-    end = max(start, read)
-    newest = end
+    scope.insert(only.map(Array.init) ?? places)
 
-    let keys = lastIndexes.keys.sorted { isOrdered($0, before: $1) }
-    let records =
-      keys.isEmpty ? [] : try await history.records(at: keys, revision: start) { _ in true }
+    let written = Set(entries[count...].map(\.record.key))
+    if written.isEmpty { return read }
+    let records = try await history.replacedRecords(
+      at: Self.cheapest(written, in: places), since: start
+    ) { written.contains($0.key) }
     for record in records where admits(record) {
-      initial[record.key] = record
+      // The record and its entries share one copy of the key.
+      let key = written.firstIndex(of: record.key).map { written[$0] } ?? record.key
+      initial[key] = StoredRecord(key: key, value: record.value, modRevision: record.modRevision)
     }
+
+    // A history may pass the writes of one key after those of another.
+    entries.sort { $0.record.modRevision < $1.record.modRevision }
+    for (index, entry) in entries.enumerated() {
+      lastIndexes[entry.record.key] = index
+    }
+    return read
+  }
+
+  /// Returns what to request for some keys: themselves, or the prefixes that have them. Each costs
+  /// a request through the etcd API.
+  private static func cheapest(_ keys: Set<Bytes>?, in places: [Bytes]) -> [Bytes] {
+    guard let keys, keys.count <= RecoveryLimits.singleKeyReads else { return places }
+    return KeyScope(keys).keys
   }
 
   private final class Reader {
@@ -103,12 +146,6 @@ package struct WriteLog: Sendable {
     else { return }
     throw SourceFailure(
       "the backup is that of another cluster: its namespace kube-system has another UID")
-  }
-
-  private static func isKey(_ key: Bytes, in namespaces: Set<ByteString>?) -> Bool {
-    guard let namespaces else { return true }
-    let record = StoredRecord(key: key, value: [], modRevision: .zero)
-    return DependencyNode(record, .kubernetes)?.namespace.map(namespaces.contains) ?? true
   }
 
   /// Returns whether a version belongs in the log. Most writes of a cluster do not, so this decodes

@@ -30,6 +30,9 @@ struct KubeHistory: AsyncParsableCommand {
       Without a name, it lists the changes in all namespaces, except those of Leases, Events and \
       status. There, --user means --author, unless --author or a password is given too. \
       --people shows what people and their tools did, and only counts the work of controllers.
+
+      It continues into the member's backups for an older period, and for an object that the \
+      store's history lacks. --timeline shows the changes from before a restore.
       """,
     examples: [
       "\(Invocation.kube) history deployment web -n shop",
@@ -72,7 +75,7 @@ struct KubeHistory: AsyncParsableCommand {
     valueName: "name", help: "Only the changes by this user, also while impersonating another.")
   var author: String?
 
-  @Flag(help: "Also read the member's backups. --since does that by itself if it must.")
+  @Flag(help: "Read the member's backups too, even if the period does not need them.")
   var fromBackups = false
 
   @Argument(help: "A kind and a name.", completion: KubeQuery.kindCompletion)
@@ -98,7 +101,12 @@ struct KubeHistory: AsyncParsableCommand {
       Output.writeError(
         "Note: with an object, --user is the login; --author \(name) selects changes\n")
     }
-    let source = try await open(global, since: selection.since)
+    try await show(selection, in: style)
+  }
+
+  /// Shows the versions of the object that the arguments name.
+  private func show(_ selection: HistoryQuery, in style: Style) async throws {
+    let source = try await open(global, for: selection)
     let query = try await KubeQuery(words, command: "history", in: source)
     guard query.isOne, let request = query.requests.first, let name = request.names.first else {
       throw Failure.badArguments("history command needs the kind and the name of one object")
@@ -118,6 +126,9 @@ struct KubeHistory: AsyncParsableCommand {
     printer.finish()
     let compacted = gaps.compacted
     let missed = unseen.report(since: selection.since, after: compacted)
+    if count == 0, let deeper = await continuing(after: gaps) {
+      return try await deeper.show(deeper.selection(), in: style)
+    }
     if count == 0 {
       gaps.report(of: nil)
       let names = KnownNames(source, reaching: selection)
@@ -131,24 +142,57 @@ struct KubeHistory: AsyncParsableCommand {
     if printer.count == 0 {
       var scope = selection
       scope.namespace = type.isNamespaced ? object.namespace : nil
-      if let author = selection.author {
+      if let author = selection.author, gaps.earlierTimelines == nil {
         try await KnownNames(source, reaching: scope).require(author: author)
       }
       Output.writeError("No changes match.\n")
     }
     gaps.report(of: isComplete ? nil : "versions")
-    try gaps.requireContinuous(besides: missed)
+    try gaps.requireContinuous(besides: missed, throughRestores: needsAllTimelines)
+  }
+
+  /// Whether the command reads a running store through the etcd API, or backups of its own choice.
+  private var usesEtcd: Bool {
+    source.snapshot == nil && source.server.kube.kubeconfig == nil && Plugin.flags == nil
+  }
+
+  /// Whether the user has asked for a period, and not for one timeline's part of it.
+  private var needsAllTimelines: Bool {
+    since != nil && source.archive.timeline == nil && source.archive.target == nil
+  }
+
+  /// Returns the command that also reads the member's backups, if this one has left them unread.
+  private func continuing(after gaps: HistoryGaps) async -> KubeHistory? {
+    guard gaps.compacted != .zero, !fromBackups, since == nil, source.snapshot == nil,
+      source.archive.target == nil, source.archive.timeline == nil, source.state.at == nil,
+      source.state.revision == nil
+    else { return nil }
+
+    var deeper = self
+    deeper.fromBackups = true
+    guard usesEtcd else { return gaps.hasBackups ? deeper : nil }
+    guard (try? await Session(global).client.backupTarget()) != nil else { return nil }
+    do { deeper.source.archive = try await source.archive.caughtUp(with: global) } catch {
+      Output.writeError("Warning: the backups were not searched: \(Failure(error).message)\n")
+      return nil
+    }
+    return deeper
   }
 
   /// Through the etcd API, the command reads the member's backups itself.
-  private func open(_ global: ConnectionOptions, since: Duration?) async throws -> any ObjectSource
+  private func open(_ global: ConnectionOptions, for selection: HistoryQuery) async throws
+    -> any ObjectSource
   {
     var source = source
-    let usesEtcd =
-      source.snapshot == nil && source.server.kube.kubeconfig == nil && Plugin.flags == nil
-    var usesBackups = usesEtcd && fromBackups
-    if usesEtcd, !fromBackups, source.archive.target == nil, let since {
-      usesBackups = try await Self.hasOnlyInBackups(since, at: Session(global).client)
+    guard usesEtcd else {
+      // The member reads the timeline of the selection.
+      if selection.timeline != nil { source.archive.timeline = nil }
+      return try await source.open(global)
+    }
+
+    var usesBackups = fromBackups || selection.timeline != nil
+    if !usesBackups, source.archive.target == nil, let time = selection.since ?? selection.until {
+      usesBackups = try await Self.hasOnlyInBackups(time, at: Session(global).client)
     }
     if usesBackups { source.archive = try await source.archive.caughtUp(with: global) }
     return try await source.open(global)
@@ -168,6 +212,9 @@ struct KubeHistory: AsyncParsableCommand {
     selection.author = try author.map(Self.userName)
     selection.usesBackups = fromBackups
     selection.omitsControllers = people
+    if source.archive.target == nil, source.snapshot == nil {
+      selection.timeline = try source.archive.timelineID()
+    }
 
     selection.since = try time(of: since.map(PastMoment.init(since:))).map { $0 + .nanoseconds(1) }
     selection.until = try time(of: until.map { try PastMoment(at: $0, flag: "--until") })
@@ -201,7 +248,7 @@ struct KubeHistory: AsyncParsableCommand {
         "a list of changes is a table up to now; -o, --at and --revision need an object")
     }
     let source = try await Plugin.$flags.withValue(flags) {
-      try await open(global, since: given.since)
+      try await open(global, for: given)
     }
     if !words.isEmpty {
       let requests = try await KubeQuery(words, command: "history", in: source).requests
@@ -230,7 +277,8 @@ struct KubeHistory: AsyncParsableCommand {
     }
     var layout = TableText(["TIME", "REVISION", "CHANGE", "NAMESPACE", "OBJECT", "AUTHOR"])
     if rows.isEmpty {
-      if gaps.controllerChanges == 0 {
+      // The names may be known only in an earlier timeline.
+      if gaps.controllerChanges == 0, gaps.earlierTimelines == nil {
         try await KnownNames(source, reaching: selection).requireAll()
       }
       Output.writeError("No changes match.\n")
@@ -256,7 +304,7 @@ struct KubeHistory: AsyncParsableCommand {
       throw Failure(
         .error, "only the newest \(rows.count) changes are shown; --until shows earlier ones")
     }
-    try gaps.requireContinuous(besides: missed)
+    try gaps.requireContinuous(besides: missed, throughRestores: needsAllTimelines)
   }
 
   /// Takes a service account also in the short form of the review's commands.
@@ -277,7 +325,13 @@ extension HistoryGaps {
   fileprivate var hint: String { hasBackups ? "; --from-backups reaches further" : "" }
 
   /// A reader takes a list without a change for proof that there was none.
-  fileprivate func requireContinuous(besides missed: [UnseenPeriod]) throws(Failure) {
+  fileprivate func requireContinuous(besides missed: [UnseenPeriod], throughRestores: Bool)
+    throws(Failure)
+  {
+    if throughRestores, earlierTimelines != nil {
+      throw Failure(
+        .error, "the history is incomplete, because the period begins in an earlier timeline")
+    }
     if missed.contains(where: { $0.start != .origin && $0.lostAfter != nil }) {
       throw Failure(
         .error, "the history is incomplete, because the mirror has missed changes of its source")
@@ -292,6 +346,9 @@ extension HistoryGaps {
   /// - Parameter items: what the compaction has removed, if anything.
   fileprivate func report(of items: String?) {
     for warning in warnings { Output.writeError("Warning: \(TerminalText.printable(warning))\n") }
+    if let earlierTimelines {
+      return Output.writeError("Warning: \(TerminalText.printable(earlierTimelines))\n")
+    }
     guard compacted != .zero, let items else { return }
     Output.writeError("earlier \(items) are not shown: \(reach)\(hint)\n")
   }

@@ -24,7 +24,7 @@ struct KubeRecover: AsyncParsableCommand {
       contents that were deleted before their namespace, give --at. A PersistentVolume returns with \
       the reclaim policy Retain.
 
-      It uses the store's history since the last compaction. For older states, give --from-backups. \
+      It reads the store's history, and the members' backups if that lacks the objects. \
       The objects are written as they were stored, without admission. If an object \
       cannot be recovered, the command writes the others, and the exit code is 1. If owners return with \
       their dependents, restart kube-controller-manager first: the command refuses otherwise.
@@ -35,7 +35,7 @@ struct KubeRecover: AsyncParsableCommand {
     examples: [
       "\(Invocation.kube) recover namespace/shop",
       "\(Invocation.kube) recover deployment/web -n shop --at 20m --overwrite",
-      "\(Invocation.kube) recover secrets -l app=web --from-backups",
+      "\(Invocation.kube) recover secrets -l app=web",
     ])
 
   @OptionGroup var scope: NamespaceOptions
@@ -46,7 +46,7 @@ struct KubeRecover: AsyncParsableCommand {
 
   @OptionGroup var source: SourceOptions
 
-  @Flag(help: "Through the Kubernetes API: read the members' backup target.")
+  @Flag(help: "Begin with the members' backups, even if the store's history suffices.")
   var fromBackups = false
 
   @Flag(help: "Replace live objects that differ.")

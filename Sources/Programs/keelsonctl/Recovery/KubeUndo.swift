@@ -24,13 +24,13 @@ struct KubeUndo: AsyncParsableCommand {
       The command shows its plan, asks, and writes without admission. It leaves an object that \
       others have changed since, marks it with !, and exits with 1.
 
-      It uses the store's history since the last compaction. For an older period, give \
-      --from-backups. With the etcd API, --backup-target or --snapshot names other backups.
+      It reads the store's history, and the members' backups if the period starts earlier. \
+      With the etcd API, --backup-target or --snapshot names other backups.
       """,
     examples: [
       "\(Invocation.kube) undo --since 15m --author ann",
       "\(Invocation.kube) undo --since 10:02 --release web -n shop",
-      "\(Invocation.kube) undo --since 3h --until 2h networkpolicies --from-backups",
+      "\(Invocation.kube) undo --since 3h --until 2h networkpolicies",
     ])
 
   @Option(
@@ -66,7 +66,7 @@ struct KubeUndo: AsyncParsableCommand {
     valueName: "name", help: "Only the objects of this Helm release, and Helm's records of it.")
   var release: String?
 
-  @Flag(help: "Through the Kubernetes API: read the members' backup target.")
+  @Flag(help: "Begin with the members' backups, even if the store's history suffices.")
   var fromBackups = false
 
   @OptionGroup var source: SourceOptions

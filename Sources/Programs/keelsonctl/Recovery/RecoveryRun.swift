@@ -24,13 +24,15 @@ struct RecoveryRun {
   let yes: Bool
   let global: ConnectionOptions
 
+  /// Whether the user has asked for the members' backups, which alone have other timelines.
+  private var usesOwnBackups: Bool {
+    fromBackups || archive.timeline != nil && archive.target == nil
+  }
+
   func run(_ request: RecoveryRequest, selecting: Selector) async throws {
-    if archive.timeline != nil, archive.target == nil, !fromBackups {
-      throw Failure.badArguments("--timeline needs --backup-target or --from-backups")
-    }
     var request = request
     request.timeline = try archive.timelineID()
-    request.usesBackups = fromBackups
+    request.usesBackups = usesOwnBackups
 
     let now = try PastMoment(at: "0s")
     let dialog = RecoveryDialog(
@@ -77,10 +79,11 @@ struct RecoveryRun {
   private func runThroughEtcd(
     _ request: RecoveryRequest, _ selecting: Selector, _ dialog: RecoveryDialog
   ) async throws {
-    if fromBackups, snapshot != nil {
-      throw Failure.badArguments("--snapshot and --from-backups exclude each other")
+    if usesOwnBackups, snapshot != nil {
+      let flag = fromBackups ? "--from-backups" : "--timeline"
+      throw Failure.badArguments("--snapshot and \(flag) exclude each other")
     }
-    let archive = fromBackups ? try await self.archive.naming(backupsOf: global) : self.archive
+    let archive = usesOwnBackups ? try await self.archive.naming(backupsOf: global) : self.archive
     let store = try await KeelsonStore(
       global, server.encryption.keys(), toWrite: !dryRun)
     if let mirror = try await store.mirrorState() {
@@ -122,7 +125,8 @@ struct RecoveryRun {
     store.mayHaveRetiredKeys = !skipKeyCheck
     var recovery = StoreRecovery(
       request, in: store, history: EtcdHistory(store), keys: keys,
-      olderStates: "--from-backups, --backup-target or --snapshot")
+      olderStates: "--backup-target or --snapshot names others")
+    recovery.openBackups = { try await ownBackups(of: client) }
     if case .history = origin, keys.prefix.isStandard,
       let keysSince = (try? await client.get(EncryptionRecord.key))?.modRevision
     {
@@ -132,6 +136,19 @@ struct RecoveryRun {
       }
     }
     return recovery
+  }
+
+  /// Opens the backups of a store, in the target that a setting or the member names.
+  private func ownBackups(of client: StoreClient) async throws -> (Archive, TimelineID)? {
+    do {
+      guard let own = try await ArchiveOptions.timeline(of: client) else { return nil }
+      if ArchiveOptions.configuredTarget == nil, try await client.backupTarget() == nil {
+        return nil
+      }
+      return (try await archive.naming(backupsOf: global).open().caching, own)
+    } catch {
+      throw SourceFailure(Failure(error).message)
+    }
   }
 
   /// For a snapshot of a mirror's copy: refuses a state of a comparison, and warns of lost changes.

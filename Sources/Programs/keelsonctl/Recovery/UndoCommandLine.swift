@@ -44,7 +44,8 @@ struct UndoCommandLine: CustomStringConvertible {
     let flags = Set(Program.arguments.flags.compactMap(\.declared?.name))
     // The newest writes have no revision in the backups yet.
     let isOpen = flags.isDisjoint(with: ["until", "until-revision"])
-    let needsTime = isOpen && (archive.target != nil || flags.contains("from-backups"))
+    let needsTime =
+      isOpen && (archive.target != nil || !flags.isDisjoint(with: ["from-backups", "timeline"]))
 
     let periodFlags: Set<String?> = ["since", "at", "revision", "until", "until-revision"]
     words =

@@ -111,7 +111,7 @@ struct CallNames {
   init(_ path: String, _ message: Bytes, operationsMax: Int) {
     let method = path.drop { $0 != "." }.dropFirst()
     switch method {
-    case "KV/Range", "KV/RangeStream":
+    case "KV/Range", "KV/RangeStream", "v1.History/Versions":
       if let request = try? RangeOperation.decode(message, in: 0..<message.count) {
         note(.read, request.operation.keys, as: "key")
       }

@@ -59,7 +59,7 @@ extension APIContext {
   private static let historyServices = [
     "/etcdserverpb.KV/", "/etcdserverpb.Watch/", "/etcdserverpb.Lease/", "/v3lockpb.Lock/",
     "/v3electionpb.Election/", "/etcdserverpb.Maintenance/Snapshot", KVService.batchPath,
-    MirrorService.path,
+    MirrorService.path, HistoryService.versionsPath,
   ]
 
   static func requiresLeader(_ call: ServerCall) -> Bool {

@@ -61,6 +61,7 @@ enum MethodPermissions {
     "/keelson.v1.History/TimeOf": .demand(.login),
     "/keelson.v1.History/Reach": .demand(.login),
     "/keelson.v1.History/AuthorOf": .content,
+    HistoryService.versionsPath: .content,
     // The report names the prefixes and namespaces of all users.
     UpgradeService.levelPath: .demand(.login),
     UpgradeService.statusPath: .demand(.login),

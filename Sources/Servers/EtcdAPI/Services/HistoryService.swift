@@ -9,8 +9,11 @@ internal import KeelsonPrimitives
 internal import KeelsonReplicaCore
 internal import SwiftProtobuf
 
-/// `keelson.v1.History`: reports the store's timeline ID, the authors of changes, and maps between revisions and times.
+/// `keelson.v1.History`: reports the store's timeline ID, the versions of keys and their authors,
+/// and maps between revisions and times.
 struct HistoryService: Sendable {
+  static let versionsPath = "/keelson.v1.History/Versions"
+
   let context: APIContext
 
   func register(in router: inout CallRouter) {
@@ -19,6 +22,7 @@ struct HistoryService: Sendable {
     router.unary("/keelson.v1.History/TimeOf", time)
     router.unary("/keelson.v1.History/Reach", reach)
     router.unary("/keelson.v1.History/AuthorOf", author)
+    router.unary(Self.versionsPath, versions)
   }
 
   private func timeline(_ request: Google_Protobuf_Empty, _ call: ServerCall) {

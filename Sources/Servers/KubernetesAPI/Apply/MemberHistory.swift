@@ -24,25 +24,32 @@ struct MemberHistory: RecordHistory {
           author: member.author(of: record.revision.main)))
     }
     if compacted != .zero { try forEach(at: keys, revision: compacted, pass) }
-    try follow(keys, from: compacted.next, to: member.store.completeRevision, pass)
+    try forEach(.written(after: compacted, through: member.store.completeRevision), of: keys, pass)
     return compacted
   }
 
   func forEachChange(
     below prefix: Bytes, in revisions: ClosedRange<Revision>, _ body: (StoredRecord) -> Void
   ) throws {
-    try follow([prefix], from: revisions.lowerBound, to: revisions.upperBound) {
-      body(StoredRecord($0))
+    let scope = Self.range(prefix)
+    var next = revisions.lowerBound
+    while next <= revisions.upperBound {
+      try store.checkIsRunning()
+      let slice = try member.changes(from: next, through: revisions.upperBound)
+      for event in slice.events where scope.contains(event.record.key) {
+        body(StoredRecord(event.record))
+      }
+      next = max(next, slice.through).next
     }
   }
 
   func forEachWrite(
-    below prefix: Bytes, after start: Revision, through last: Revision?,
+    of keys: [Bytes], after start: Revision, through last: Revision?,
     where isWanted: (StoredRecord) -> Bool, body: (StoredRecord, ChangeAuthor?) throws -> Void
   ) throws -> Revision {
     let current = member.store.completeRevision
     let end = min(current, last ?? current)
-    try follow([prefix], from: start.next, to: end) {
+    try forEach(.written(after: start, through: end), of: keys) {
       let record = StoredRecord($0)
       if isWanted(record) {
         try body(record, member.author(of: record.modRevision))
@@ -62,12 +69,27 @@ struct MemberHistory: RecordHistory {
     return records
   }
 
+  func replacedRecords(
+    at keys: [Bytes], since revision: Revision, where isWanted: (StoredRecord) -> Bool
+  ) throws -> [StoredRecord] {
+    var records: [StoredRecord] = []
+    try forEach(.replaced(since: revision), of: keys) {
+      let record = StoredRecord($0)
+      if isWanted(record) { records.append(record) }
+    }
+    return records
+  }
+
   func revision(at moment: PastMoment) throws -> Revision? { try member.revision(at: moment) }
+
+  private static func range(_ key: Bytes) -> KeyRange {
+    key.last == slash ? .prefix(key) : KeyRange(key)
+  }
 
   private func forEach(at keys: [Bytes], revision: Revision, _ body: (Record) throws -> Void) throws
   {
     for key in keys {
-      var page = RangeOperation(key.last == Self.slash ? .prefix(key) : KeyRange(key))
+      var page = RangeOperation(Self.range(key))
       (page.revision, page.limit) = (revision, Int64(KubernetesLimits.inspectionItems))
       while true {
         try store.checkIsRunning()
@@ -80,19 +102,19 @@ struct MemberHistory: RecordHistory {
     }
   }
 
-  private func follow(
-    _ keys: [Bytes], from first: Revision, to last: Revision, _ body: (Record) throws -> Void
-  ) throws {
-    let (exact, prefixes) = (Set(keys), keys.filter { $0.last == Self.slash })
-    var next = first
-    while next <= last {
-      try store.checkIsRunning()
-      let slice = try member.changes(from: next, through: last)
-      for event in slice.events
-      where exact.contains(event.record.key) || prefixes.contains(where: event.record.isBelow) {
-        try body(event.record)
+  private func forEach(_ kind: VersionQuery.Kind, of keys: [Bytes], _ body: (Record) throws -> Void)
+    throws
+  {
+    for key in KeyScope(keys).keys {
+      var query = VersionQuery(kind, of: Self.range(key))
+      while true {
+        try store.checkIsRunning()
+        let page = try member.versions(query)
+        try page.records.forEach(body)
+        guard page.hasMore, let last = page.records.last else { break }
+        query.keys.key = last.key
+        query.resumed = last.revision.main
       }
-      next = max(next, slice.through).next
     }
   }
 }
@@ -117,6 +139,11 @@ extension Member {
   /// May block.
   func author(of revision: Revision) throws(APIError) -> ChangeAuthor? {
     do { return try store.author(of: revision) } catch { throw APIError(reading: error) }
+  }
+
+  /// May block.
+  func versions(_ query: VersionQuery) throws(APIError) -> (records: [Record], hasMore: Bool) {
+    do { return try store.versions(query) } catch { throw APIError(reading: error) }
   }
 
   /// Returns the next few transactions of a range of revisions. May block.

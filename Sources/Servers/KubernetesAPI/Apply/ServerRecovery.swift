@@ -20,9 +20,11 @@ struct ServerRecovery: Sendable {
   func run(_ request: RecoveryRequest) async throws(APIError) -> RecoveryReport {
     try await store.catchUp()
     do {
-      let recovery = StoreRecovery(
+      var recovery = StoreRecovery(
         request, in: store, history: MemberHistory(store: store),
-        keys: store.context.store.encryption.keys ?? .none, olderStates: "--from-backups")
+        keys: store.context.store.encryption.keys ?? .none,
+        olderStates: "to set them up, see docs/operate/set-up-backups.md")
+      recovery.openBackups = ownBackups
       var preparation = try await recovery.prepare(from: request.usesBackups ? backups() : .history)
       for step in preparation.plan.steps {
         try checkVeto(of: "get", step.reference)
@@ -76,6 +78,12 @@ struct ServerRecovery: Sendable {
     }
     await audit?.finish(failure: nil)
     return try outcome.get()
+  }
+
+  private func ownBackups() throws -> (archive: Archive, own: TimelineID)? {
+    guard try store.context.options.archive() != nil else { return nil }
+    let (archive, own) = try store.context.openBackups()
+    return own.map { (archive, $0) }
   }
 
   private func backups() throws -> StoreRecovery.Origin {

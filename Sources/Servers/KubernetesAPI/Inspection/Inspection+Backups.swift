@@ -8,6 +8,7 @@ internal import KeelsonMVCC
 internal import KeelsonMember
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
+internal import KeelsonRequests
 internal import KeelsonSerialization
 internal import KeelsonSnapshotFile
 internal import KeelsonStoredObjects
@@ -31,12 +32,49 @@ extension Inspection {
     do {
       let (archive, own) = try context.openBackups()
       guard let own else { throw APIError.unavailable("the store has no timeline yet") }
-      let catalog = try archive.catalog(of: own)
-      guard let (key, type) = object else { return try timeline(in: archive, catalog) }
-      return try versions(of: key, type, from: first, in: archive, catalog)
+      let catalog = try requestedCatalog(in: archive) ?? archive.catalog(of: own)
+      let page =
+        if let (key, type) = object {
+          try versions(of: key, type, from: first, in: archive, catalog)
+        } else {
+          try timeline(in: archive, catalog)
+        }
+
+      let start = try sinceTime().map(RestorePoint.time) ?? .latest
+      guard page["before"] == nil, query["revision"] == nil,
+        let earlier = try archive.earlierTimelines(than: catalog.timeline, since: start)
+      else { return page }
+      // The revisions before this timeline are no gap in it. A restore has skipped most of them.
+      return page.with("earlierTimelines", .string(ByteString(earlier)))
+        .with("gap", page["isInterrupted"] == nil ? nil : page["gap"])
     } catch {
       throw error as? APIError ?? .internalError("the backups cannot be read: \(error)")
     }
+  }
+
+  /// Returns the catalog of the parameter `timeline`, if there is one.
+  private func requestedCatalog(in archive: Archive) throws -> TimelineCatalog? {
+    guard let text = query["timeline"], !text.isEmpty else { return nil }
+    guard let timeline = TimelineID(String(text)) else {
+      throw APIError.badRequest("timeline must be 16 hexadecimal digits")
+    }
+    // Today's roles say nothing about who owned a namespace in another timeline, or in another cluster.
+    guard mayListEverything() else {
+      throw APIError(403, "Forbidden", "only a user who may list everything may choose a timeline")
+    }
+
+    let catalog = try archive.catalog(of: timeline)
+    if catalog.isEmpty {
+      throw APIError(404, "NotFound", "the backup target has no timeline \(text)")
+    }
+    return catalog
+  }
+
+  /// The newest revision that the request asks for. A chosen timeline has its own end.
+  private func newestRevision(in catalog: TimelineCatalog) throws(APIError) -> Revision {
+    guard query["timeline"]?.isEmpty == false else { return try newestRevision() }
+    let end = catalog.ranges.last?.end.revision ?? .zero
+    return try revision("before").map { min(end, Revision($0.rawValue - 1)) } ?? end
   }
 
   /// A run of transactions that was read from segments.
@@ -78,7 +116,7 @@ extension Inspection {
   ) throws -> ArchivedEntries {
     let since = try sinceTime() ?? WallTime(nanoseconds: 0)
     let until = try time("until") ?? WallTime(nanoseconds: .max)
-    var last = try newestRevision()
+    var last = try newestRevision(in: catalog)
     // A segment has the time of its last revision, so the first later one may start in the period.
     if let later = catalog.segments.first(where: { $0.time > until }) {
       last = min(last, later.end.revision)
@@ -169,7 +207,7 @@ extension Inspection {
     _ catalog: TimelineCatalog
   ) throws -> Value {
     let wanted = try revision("revision")
-    let last = try wanted ?? newestRevision()
+    let last = try wanted ?? newestRevision(in: catalog)
     guard
       let base = catalog.backups.last(where: { $0.position.revision < last })
         ?? catalog.backups.first

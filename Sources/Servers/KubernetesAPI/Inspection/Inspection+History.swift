@@ -164,9 +164,12 @@ extension Inspection {
     }
     var next = max(resumed ?? start.next, first.next)
     while next <= last {
-      let slice = try context.member.changes(from: next, through: last)
-      for event in slice.events where event.record.key == key { try add(event.record) }
-      next = max(next, slice.through).next
+      let written = VersionQuery.Kind.written(after: Revision(next.rawValue - 1), through: last)
+      let page = try context.member.versions(VersionQuery(written, of: KeyRange(key)))
+      let records = page.records.prefix(KubernetesLimits.inspectionItems)
+      for record in records { try add(record) }
+      let hasMore = page.hasMore || records.count < page.records.count
+      next = (hasMore ? records.last?.revision.main ?? last : last).next
       if !hasTimeLeft || bytes > KubernetesLimits.inspectionBytes { break }
     }
     return Value.object(["compactedRevision": .integer(compacted.rawValue), "items": .array(items)])

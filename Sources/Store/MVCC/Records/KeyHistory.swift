@@ -68,6 +68,11 @@ public final class KeyHistory: @unchecked Sendable {
     return newer > head ? versions[newer - 1] : nil
   }
 
+  /// Returns the versions after a revision, oldest first. Cost: O(log n).
+  func versions(after revision: Revision) -> ArraySlice<Version> {
+    versions[(head..<versions.count).partitioningIndex { versions[$0].main > revision.rawValue }...]
+  }
+
   /// Returns the newest version before a sub-revision. Cost: O(log n).
   func newest(before revision: SubRevision) -> Version? {
     let newer = (head..<versions.count).partitioningIndex { versions[$0].revision >= revision }

@@ -148,11 +148,11 @@ final class RecordedCluster: WritableObjectStore, RecordHistory, @unchecked Send
   }
 
   func forEachWrite(
-    below prefix: Bytes, after start: Revision, through last: Revision?,
+    of keys: [Bytes], after start: Revision, through last: Revision?,
     where isWanted: (StoredRecord) -> Bool, body: (StoredRecord, ChangeAuthor?) throws -> Void
   ) throws -> Revision {
     let end = min(revision, last ?? revision)
-    for record in versions(of: [prefix])
+    for record in versions(of: keys)
     where record.modRevision > start && record.modRevision <= end && isWanted(record) {
       try body(record, author(of: record))
     }

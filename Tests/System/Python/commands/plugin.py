@@ -172,8 +172,8 @@ class Rights(Commands):
         self.command("kubectl delete namespace shop")
         wait_for_archive(member)
         self.command(f"keelsonctl --endpoints={member.endpoint} compaction {revision(member)}")
-        self.assertIn("add --from-backups", self.plugin("recover namespace/shop --yes", code=1).stderr)
-        self.assertIn("From timeline", self.plugin("recover namespace/shop --from-backups --yes").stdout)
+        self.assertIn("From timeline", self.plugin("recover namespace/shop --from-backups --dry-run").stdout)
+        self.assertIn("From timeline", self.plugin("recover namespace/shop --yes").stdout)
         self.assertEqual(self.command(identities).stdout, before)
 
 

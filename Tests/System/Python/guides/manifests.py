@@ -40,7 +40,7 @@ class SeeHistoryAndUndo(guide.Guide):
         start_member"""
     before = {
         "patch configmap": "created=$(revision)",
-        "--from-backups": "archived\nkeelsonctl compaction $(revision)",
+        "recover configmap/prices -n shop --yes": "archived\nkeelsonctl compaction $(revision)",
     }
     varying = [r"(?<=Z) +\d+", r"\d+ changes"]
     values = {"--revision 211": "--revision $created"}

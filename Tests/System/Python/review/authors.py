@@ -228,7 +228,7 @@ class Commands(Case):
         self.assertEqual(len(self.history("secret/db", "-o", "table", "--author", ADMIN, admin)), 1)
 
         archive_and_compact([cluster])
-        self.assertIn("--from-backups", cluster.attempt("kube", "history", "secret/db", admin).stderr)
+        self.assertEqual([row[-1] for row in self.history("secret/db", "-o", "table", admin)], authors)
         self.assertEqual(self.history("--user", "ann", admin), [])
         self.assertEqual(self.history("--user", "ann", "--from-backups", admin), changes)
         self.assertEqual(self.history("--user", "ann", "--since", "1h", admin), changes)

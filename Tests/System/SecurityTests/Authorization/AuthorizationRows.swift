@@ -336,6 +336,9 @@ enum AuthorizationRows {
     AuthorizationRow("/keelson.v1.History/AuthorOf", "k", isKnownToEtcd: false) { _, _ in
       Mvccpb_KeyValue.with { ($0.key, $0.modRevision) = (Data("k".utf8), 1) }
     },
+    AuthorizationRow("/keelson.v1.History/Versions", "k", isKnownToEtcd: false) { _, _ in
+      Etcdserverpb_RangeRequest.with { ($0.key, $0.revision) = (Data("k".utf8), .max) }
+    },
     AuthorizationRow("/keelson.v1.Upgrade/Level", "", isKnownToEtcd: false) { _, _ in
       Google_Protobuf_Empty()
     },
