@@ -16,6 +16,21 @@ func value(_ yaml: ByteString) throws -> Value {
   return try #require(try reader.next()).value
 }
 
+func webDeployment(
+  _ container: ByteString = "", image: ByteString = "web:1", _ metadata: ByteString = ""
+) -> ByteString {
+  manifest(
+    "Deployment", "web, \(metadata)",
+    """
+    spec: {replicas: 2, selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}},
+      spec: {containers: [{name: c, image: '\(image)', \(container)}]}}}
+    """, in: "apps/v1")
+}
+
+func podPatch(_ container: ByteString, _ spec: ByteString = "") -> ByteString {
+  "{spec: {template: {spec: {containers: [{name: c, \(container)}], \(spec)}}}}"
+}
+
 /// What clients other than an apply do. Objects are named as `RESOURCE/NAME`, and are in `default`.
 extension Target {
   func reference(_ title: ByteString) throws -> ObjectReference {
@@ -26,6 +41,10 @@ extension Target {
 
   func get(_ title: ByteString) throws -> Value? {
     try store.object(ByteString(decoding: reference(title).key))
+  }
+
+  func container() throws -> Value? {
+    try get("deployments/web")?.list("spec", "template", "spec", "containers").first
   }
 
   func uid(of title: ByteString) throws -> ByteString {
