@@ -38,6 +38,17 @@ struct HookRollbackTests {
     #expect(try await progress() == nil)
   }
 
+  @Test("keeps its target if its wait has failed, also without hooks", arguments: [false, true])
+  func failedWait(hasFailed: Bool) async throws {
+    try await apply(versions: 2, with: "")
+    try await target.run("", rollback)
+    try await target.apply(
+      "", "applySet=shop&version=3&outcome=" + (hasFailed ? "failed" : "ready"))
+
+    let last = try await target.report("applySet=shop").list("versions").last
+    #expect(last.map(ApplySetVersion.init)?.rollbackTarget == (hasFailed ? 1 : 2))
+  }
+
   @Test("can be previewed when it is interrupted, also after its Job has failed")
   func preview() async throws {
     let policy: ByteString = "helm.sh/hook-delete-policy: hook-succeeded"

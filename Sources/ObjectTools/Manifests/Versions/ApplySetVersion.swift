@@ -28,6 +28,15 @@ package struct ApplySetVersion: Hashable, Sendable {
   /// A return to a failed version repeats its failure, unless a wait has shown otherwise.
   package var hasFailed: Bool { outcome == .failed || outcome == .unknown && restoresFailure }
 
+  /// The version to which a rollback without a number returns from this one.
+  ///
+  /// A rollback that has failed is repeated. Counting back would restore what it was to leave.
+  package var rollbackTarget: Int64 {
+    // A prune that had no space for a version is undone by the last one.
+    if isPruned { return number }
+    return (outcome == .failed ? restores : nil) ?? number - 1
+  }
+
   /// Nil if neither a success nor a failure is known.
   var wasReady: Bool? { outcome == .ready || hasFailed ? !hasFailed : nil }
 }

@@ -62,16 +62,15 @@ struct Rollback: AsyncParsableCommand {
       global, toWrite: !(list || dryRun))
     let status = try await target.report(query)
     let versions = status.list("versions").map(ApplySetVersion.init)
-    guard let current = versions.last?.number else {
+    guard let last = versions.last else {
       throw Failure(
         .error, "the namespace has no apply set \"\(applyset)\"; -n selects another one")
     }
     if list { return Output.write(Self.table(versions)) }
 
+    let current = last.number
     let unfinished = status["hooks"].map(HookProgress.init)?.rollbackTarget(at: current)
-    // A prune that had no space for a version is undone by the last one.
-    let previous = unfinished ?? (versions.last?.isPruned == true ? current : current - 1)
-    let number = to.flatMap { Int64($0) } ?? previous
+    let number = to.flatMap { Int64($0) } ?? unfinished ?? last.rollbackTarget
     guard versions.contains(where: { $0.number == number }) else {
       let wanted = to == nil && versions.count == 1 ? "earlier version" : "version \(number)"
       throw Failure(.error, "the apply set has no \(wanted); --list shows its versions")

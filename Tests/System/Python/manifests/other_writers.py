@@ -154,6 +154,9 @@ class Sets(Writers):
         versions = self.member.get(f"{APPLY}?applySet=shop")["versions"]
         self.assertEqual([version["outcome"] for version in versions], ["unknown", "unknown", "ready", "failed"])
 
+        control(*roll_back, "--timeout=1ms", code=1)
+        self.assertEqual(self.member.get(f"{MAPS}/settings")["data"], {"k": "2"})
+
     def test_an_object_moves_for_a_user_who_may_change_both_sets(self):
         old_base, new_base, moving = config_map("old-base"), config_map("new-base"), config_map("moving", k="1")
         self.apply([old_base, moving], name="old")
