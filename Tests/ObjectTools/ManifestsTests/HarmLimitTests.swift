@@ -13,8 +13,10 @@ struct HarmLimitTests {
   private let target = Target(allowed: [])
   private let set: ByteString = "applySet=shop&prune=true"
 
-  @Test("it ends the retention of no volume that has lost its claim", arguments: [true, false])
-  func releasedVolume(isReleased: Bool) async throws {
+  @Test(
+    "it ends the retention of no volume that has had a claim",
+    arguments: ["Available", "Bound", "Released"] as [ByteString])
+  func retainedVolume(phase: ByteString) async throws {
     let volume = manifest(
       "PersistentVolume", "disk",
       """
@@ -23,12 +25,18 @@ struct HarmLimitTests {
       """)
     try await target.apply(volume, set)
     try await target.edit("pv/disk", "{spec: {persistentVolumeReclaimPolicy: Retain}}")
+    let isUsed = phase != "Available"
+    if isUsed {
+      try await target.edit(
+        "pv/disk", "{spec: {claimRef: {namespace: default, name: data, uid: u}}}",
+        by: "kube-controller-manager")
+    }
     try await target.edit(
-      "pv/disk", isReleased ? "{status: {phase: Released}}" : "{status: {phase: Bound}}",
-      by: "kube-controller-manager", subresource: "status")
+      "pv/disk", "{status: {phase: \(phase)}}", by: "kube-controller-manager", subresource: "status"
+    )
 
     let harms = try await target.apply(volume, set).errors.map(\.harm)
-    #expect(harms == (isReleased ? [.erasedVolume] : []))
+    #expect(harms == (isUsed ? [.erasedVolume] : []))
     #expect(try await target.apply(volume, set + "&allow=delete-volumes").errors == [])
   }
 
@@ -41,7 +49,8 @@ struct HarmLimitTests {
     try await target.edit("deployments/web", "{spec: {replicas: 9}}", by: manager)
     try await target.edit("secrets/signing", "{data: {key: a2V5}}", by: manager)
 
-    #expect(try await target.apply(input, set).errors == [])
+    let messages = try await target.apply(input, set).messages
+    #expect(messages.contains("overwrites spec.replicas, which \(manager)"))
     #expect(try target.get("deployments/web")?.number("spec", "replicas") == 2)
     #expect(try target.get("secrets/signing")?.string("data", "key") == "a2V5")
   }
@@ -99,6 +108,21 @@ struct HarmLimitTests {
     #expect(try await target.apply(Harmful.web(replicas: 2), set).errors == [])
     let pod = try target.get("deployments/web")?[path: "spec", "template", "spec"]
     #expect(pod?.list("containers").map { $0.string("name") } == ["c"])
+  }
+
+  @Test("the annotation for a large prune works as its refusal says")
+  func pruneAdvice() async throws {
+    func input(_ metadata: ByteString) -> ByteString {
+      manifest("ConfigMap", "a") + manifest("ConfigMap", "b, \(metadata)")
+        + manifest("ConfigMap", "c, \(metadata)")
+    }
+    try await target.apply(input(""), set)
+    let refusal = try await target.apply(manifest("ConfigMap", "a"), set).messages
+    #expect(
+      refusal.hasSuffix("apply the annotation keelson.dev/allow: prune-most to those objects"))
+
+    try await target.apply(input("annotations: {keelson.dev/allow: prune-most}"), set)
+    #expect(try await target.apply(manifest("ConfigMap", "a"), set).summary.pruned == 2)
   }
 
   @Test("a refusal names the flag of the program that applies")

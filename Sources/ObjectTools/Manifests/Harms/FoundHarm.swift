@@ -38,8 +38,13 @@ struct FoundHarm: Sendable {
 
   /// The reason for a refusal, without the object's name.
   func refusal(under options: ImportOptions) -> ByteString {
-    "\(text); to allow that, give \(options.allowingPrefix)\(harm.rawValue) or set the annotation "
-      + "\(Harm.annotation): \(harm.rawValue)"
+    let annotation: ByteString = "the annotation \(Harm.annotation): \(harm.rawValue)"
+    // The harm of a whole plan is about objects that are no longer in the input.
+    let alternative: ByteString =
+      subject.blockedObject == nil
+      ? "first apply \(annotation) to those objects" : "set \(annotation)"
+    return
+      "\(text); to allow that, give \(options.allowingPrefix)\(harm.rawValue) or \(alternative)"
   }
 
   func error(under options: ImportOptions) -> ManifestError {

@@ -58,7 +58,7 @@ struct ClusterWriter: ManifestWriter {
     async throws(WriteFailure) -> ImportResult
   {
     let manifest = item.manifest
-    let controlled = ControllerFields(of: item)
+    let controlled = try await ControllerFields(of: item, over: current.record, in: objects.store)
     var item = item
     if let controlled {
       item.write = item.write.amending { controlled.restored(in: $0, from: $1) }
@@ -66,12 +66,16 @@ struct ClusterWriter: ManifestWriter {
 
     let admitted =
       manifest.isCRD ? try await objects.gate?.admit(crd: manifest, in: objects.store) : nil
-    var result = try await updateUnlessSuspended(item, replacing: current)
+    let rules = UpdateRules(replacement: replacement) {
+      $0.harms(of: manifest, unrecorded: controlled?.unrecorded ?? [])
+    }
+    var result = try await updateUnlessSuspended(item, replacing: current, rules)
     result.harms += admitted ?? []
     guard let merge = result.merge else { return result }
 
     let writers = item.write.otherWriters
-    result.warn(writers.warnings(aboutKept: controlled?.kept(by: merge) ?? []), as: .unchanged)
+    result.kept = controlled?.kept(by: merge) ?? []
+    result.warn(writers.warnings(aboutKept: result.kept.map(\.field)), as: .unchanged)
     if merge.way == .resolvedConflict {
       let lost = merge.overwritten { !$0.isController && $0.manager != ObjectImport.fieldManager }
       result.warn(writers.warnings(aboutOverwritten: lost.map(\.field)), as: .overwrittenEdit)
@@ -85,10 +89,9 @@ struct ClusterWriter: ManifestWriter {
   }
 
   private func updateUnlessSuspended(
-    _ item: ManifestWrite, replacing current: WriteMachine.CurrentRecord
+    _ item: ManifestWrite, replacing current: WriteMachine.CurrentRecord, _ rules: UpdateRules
   ) async throws(WriteFailure) -> ImportResult {
     let manifest = item.manifest
-    let rules = UpdateRules(replacement: replacement) { $0.harms(of: manifest) }
     var write = item.write
     if objects.isStaged {
       return try await objects.update(write, replacing: current, among: item.others, rules)

@@ -9,21 +9,22 @@ internal import KeelsonStoredObjects
 
 /// The harms of updating or replacing one object.
 extension CompletedMerge {
-  func harms(of manifest: Manifest) -> [FoundHarm] {
+  /// - Parameter unrecorded: the entries that the stored `managedFields` lack.
+  func harms(of manifest: Manifest, unrecorded: [Value]) -> [FoundHarm] {
     guard let before else { return [] }
     let texts: [(Harm, ByteString?)] = [
       (.changedSecret, manifest.changedSecretValues(from: before, to: object)),
-      (.resetField, resetFields(of: manifest)),
+      (.resetField, resetFields(of: manifest, unrecorded)),
       (.erasedVolume, lostClaims(of: manifest, before)),
       (.erasedVolume, reclaimedData(of: manifest, before)),
     ]
     return texts.compactMap { harm, text in text.map { FoundHarm(harm, of: manifest, $0) } }
   }
 
-  private func resetFields(of manifest: Manifest) -> ByteString? {
+  private func resetFields(of manifest: Manifest, _ unrecorded: [Value]) -> ByteString? {
     guard ControllerFields.areRespected(in: manifest.type) else { return nil }
     // A replacement is meant to start anew, apart from the size of a workload.
-    var reset = overwritten {
+    var reset = overwritten(unrecorded: unrecorded) {
       $0.isController && (way != .replacement || $0.subresource == "scale")
     }
     if reset.isEmpty { return nil }
@@ -42,16 +43,17 @@ extension CompletedMerge {
     return "Kubernetes deletes the claims of the replicas that it loses, with their data"
   }
 
-  /// Only its reclaim policy protects a volume whose claim is gone.
+  /// Only its reclaim policy protects a volume whose claim is deleted. That deletion may be under way
+  /// or about to follow, so a volume that is still bound counts too.
   private func reclaimedData(of manifest: Manifest, _ before: Value) -> ByteString? {
     func policy(of volume: Value) -> ByteString {
       volume.string("spec", "persistentVolumeReclaimPolicy", or: "Retain")
     }
-    let phase = before.string("status", "phase")
-    guard manifest.type.isVolume, phase == "Released" || phase == "Failed",
+    guard manifest.type.isVolume, !before.string("spec", "claimRef", "uid").isEmpty,
       policy(of: before) == "Retain", policy(of: object) != "Retain"
     else { return nil }
-    return "its claim is gone, so the reclaim policy \(policy(of: object)) erases its data"
+    return "it changes the reclaim policy from Retain to \(policy(of: object)), which erases the "
+      + "volume's data once its claim is gone"
   }
 }
 

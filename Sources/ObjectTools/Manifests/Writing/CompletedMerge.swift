@@ -36,10 +36,12 @@ struct CompletedMerge: Sendable {
   var object: Value { plan.response(at: .zero) }
 
   /// Returns the fields of some writers whose values the update changes.
-  func overwritten(_ isWanted: (OwnedField.Writer) -> Bool) -> [Overwrite] {
+  func overwritten(unrecorded: [Value] = [], _ isWanted: (OwnedField.Writer) -> Bool) -> [Overwrite]
+  {
     guard let before else { return [] }
     let lost = OwnedField.overwritten(
-      from: before.list("metadata", "managedFields"), to: plan.managedFields, of: isWanted)
+      from: before.list("metadata", "managedFields") + unrecorded, to: plan.managedFields,
+      of: isWanted)
     if lost.isEmpty { return [] }
 
     // The server puts some values back, such as a ClusterIP. Those only lose their manager.

@@ -12,8 +12,6 @@ struct MemberWriter: ManifestWriter {
   let membership: Membership
   let cluster: ClusterWriter
 
-  private static let autoscalers = ResourceType.builtIn("horizontalpodautoscalers")
-
   init(_ membership: Membership, _ cluster: ClusterWriter) {
     self.membership = membership
     self.cluster = cluster
@@ -101,7 +99,8 @@ struct MemberWriter: ManifestWriter {
 
     let writers = item.write.otherWriters
     // The cluster's writer has named the fields that a conflict has cost.
-    let edits = merge.way == .resolvedConflict ? [] : merge.overwritten(\.isPerson)
+    let edits =
+      merge.way == .resolvedConflict ? [] : merge.overwritten { $0.isPerson || $0.isScript }
     let removed = edits.filter { removesDrift && $0.isRemoved }.map(\.field)
     let replaced = edits.filter { !removesDrift || !$0.isRemoved }.map(\.field)
     result.warn(writers.warnings(aboutOverwritten: replaced), as: .overwrittenEdit)
@@ -124,25 +123,11 @@ struct MemberWriter: ManifestWriter {
     let scale = write.otherWriters.unrecordedScale(in: state)
     if scale.isEmpty { return added }
 
-    let autoscalers: [StoredRecord]
     do throws(StoreFailure) {
-      let namespace = write.object.namespace
-      // KEDA deletes its HorizontalPodAutoscaler while it holds a workload paused.
-      let scaledObjects =
-        "\(ResourceType.root)keda.sh/scaledobjects/\(namespace ?? "")/" as ByteString
-      autoscalers = try await objects.store.records(at: [
-        Self.autoscalers.prefix(namespace: namespace), Bytes(scaledObjects.utf8),
-      ])
+      let autoscalers = try await Autoscalers(of: write.object, in: objects.store)
+      let replicas = scale.first?.value(in: state, write.request.schema)
+      return autoscalers.mayHaveSet(replicas) ? added : added + scale
     } catch { throw .store(error) }
-    let isAutoscaled = autoscalers.contains { record in
-      // An autoscaler that cannot be read may be that of this workload.
-      guard let target = StoredValue(record.value).object?[path: "spec", "scaleTargetRef"] else {
-        return true
-      }
-      return target.string("kind", or: "Deployment") == write.object.type.kind
-        && target.string("name") == write.object.name
-    }
-    return isAutoscaled ? added : added + scale
   }
 
   private var adviceOnDrift: ByteString {

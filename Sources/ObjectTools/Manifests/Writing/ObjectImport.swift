@@ -25,6 +25,7 @@ struct ImportResult: Sendable {
   var harms: [FoundHarm] = []
   /// In an apply set, the fields that people's tools have added, and that the object keeps.
   var additions: [OwnedField] = []
+  var kept: [KeptValue] = []
   /// In an apply set, the manifest's entry in `VersionContents.restricted`.
   var restriction: ByteString?
   /// The error, if the write must not count as done.

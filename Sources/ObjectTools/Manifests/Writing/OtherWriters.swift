@@ -36,16 +36,24 @@ struct OtherWriters: Sendable {
   }
 
   /// Returns the replicas of a workload whose manifest has none, if a request has scaled it unrecorded.
-  ///
-  /// Scaling to zero leaves the field without a manager, and so does any scaling after that.
   func unrecordedScale(in state: Value) -> [OwnedField] {
-    guard let path = replicasLeftOpen, !FieldOwnership.isOwned(path, in: state),
-      !state.list("metadata", "managedFields").isEmpty
+    guard let path = replicasLeftOpen,
+      let entry = Self.unrecordedScale(at: path, in: state, by: "a request to scale")
     else { return [] }
-    let fields = Value.emptyObject.with(path: path.map { "f:" + $0 }[...], .emptyObject)
-    let entry = Value.object(["fieldsV1": fields, "manager": "a request to scale"])
     let recorded = state.with(path: ["metadata", "managedFields"], .array([entry]))
     return addedFields(in: state).all(in: recorded) { _ in true }
+  }
+
+  /// Returns an entry of `managedFields` for replicas that have no manager, or else nil.
+  ///
+  /// Scaling to zero leaves the field without a manager, and so does any scaling after that.
+  static func unrecordedScale(at path: [ByteString], in state: Value, by manager: ByteString)
+    -> Value?
+  {
+    guard !FieldOwnership.isOwned(path, in: state), !state.list("metadata", "managedFields").isEmpty
+    else { return nil }
+    let fields = Value.emptyObject.with(path: path.map { "f:" + $0 }[...], .emptyObject)
+    return .object(["fieldsV1": fields, "manager": .string(manager), "subresource": "scale"])
   }
 
   /// The path of a built-in workload's replicas, unless the manifest sets them.
