@@ -46,7 +46,7 @@ extension ObjectSource {
       }
 
       for (index, field) in fields.enumerated()
-      where paths.contains(where: { Self.overlap($0, field.string("field")) }) {
+      where paths.contains(where: { MemberDrift.overlap($0, field.string("field")) }) {
         traced[index] = field
         guard let author = version.author else { continue }
         let time = version.time.map { Value.string(Timestamp.text($0.components.seconds)) }
@@ -56,13 +56,5 @@ extension ObjectSource {
       }
     }
     return traced
-  }
-
-  /// Whether two paths are equal, or one leads into the other.
-  private static func overlap(_ first: ByteString, _ second: ByteString) -> Bool {
-    func leads(_ path: ByteString, to other: ByteString) -> Bool {
-      path.isEmpty || other.hasPrefix(path + ".") || other.hasPrefix(path + "[")
-    }
-    return first == second || leads(first, to: second) || leads(second, to: first)
   }
 }

@@ -220,6 +220,7 @@ package final class StoreSource: ObjectSource {
   package func applySets(_ query: Query) async throws -> Value {
     var report = ApplySetReport(in: store, for: DirectAdmission())
     report.root = traits.root
+    report.recordHistory = history
     return try await report.response(to: request(query))
   }
 

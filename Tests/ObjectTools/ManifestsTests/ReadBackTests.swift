@@ -2,6 +2,7 @@ import KeelsonAPIMachinery
 import KeelsonDocuments
 import KeelsonFieldManager
 import KeelsonPrimitives
+import KeelsonRequests
 import KeelsonStoredObjects
 import Testing
 
@@ -65,6 +66,7 @@ struct ReadBackTests {
 struct AdmittedValueTests {
   private let target = Target()
   private let image: ByteString = #"spec.template.spec.containers[name="c"].image"#
+  private let etcdClient = ChangeAuthor(user: "root", manager: "etcd-api")
 
   init() async throws {
     let policy = manifest(
@@ -96,8 +98,12 @@ struct AdmittedValueTests {
       """, in: "apps/v1")
   }
 
-  private func drift() async throws -> [ByteString] {
-    let member = try #require(try await target.members().first)
+  private func drift(in recorded: RecordedStore? = nil) async throws -> [ByteString] {
+    let store: any WritableObjectStore = recorded ?? target.store
+    var report = ApplySetReport(in: store, for: TestUser())
+    report.recordHistory = recorded
+    let request = try AtomicRequest(QueryParameters("applySet=shop&view=status").all)
+    let member = try #require(try await report.response(to: request).list("members").first)
     return [member.string("drift")]
       + member.list("fields").map { "\($0.string("field")) \($0.string("change"))" }
   }
@@ -122,6 +128,46 @@ struct AdmittedValueTests {
     try await target.apply(deployment("web"), set)
     try await target.apply(deployment("other"))
     #expect(try await drift() == ["changed", "\(image) changed"])
+  }
+
+  /// Applies the Deployment, and puts another image into its record.
+  private func editedThroughEtcd() async throws -> RecordedStore {
+    var recorded = RecordedStore(target.store, key: try target.reference("deployments/web").key)
+    try await target.apply(deployment("web"), set)
+    try await recorded.noteWrite(by: etcdClient)
+    #expect(try await drift(in: recorded) == ["none"])
+
+    let text = try #require(try target.get("deployments/web")).json
+    let edited = ByteString(decoding: text).replacing("mirror/web", with: "mirror/other")
+    target.set(ByteString(decoding: recorded.key), edited)
+    try await recorded.noteWrite(by: etcdClient)
+    return recorded
+  }
+
+  @Test("is told from an edit through the etcd API, also after later writes")
+  func etcdEdit() async throws {
+    var recorded = try await editedThroughEtcd()
+    #expect(try await drift(in: recorded) == ["changed", "\(image) changed"])
+
+    try await target.edit("deployments/web", "{spec: {paused: true}}", by: "operator")
+    try await recorded.noteWrite(by: ChangeAuthor(user: "operator"))
+    #expect(try await drift(in: recorded) == ["changed", "\(image) changed"])
+  }
+
+  @Test("is not assumed if the history begins with an etcd client's write")
+  func compactedEtcdEdit() async throws {
+    var recorded = try await editedThroughEtcd()
+    recorded.compact()
+    #expect(try await drift(in: recorded) == ["unknown", "\(image) changed"])
+  }
+
+  @Test("is no drift after a compaction")
+  func compactedApply() async throws {
+    var recorded = RecordedStore(target.store, key: try target.reference("deployments/web").key)
+    try await target.apply(deployment("web"), set)
+    try await recorded.noteWrite(by: ChangeAuthor(user: "ann"))
+    recorded.compact()
+    #expect(try await drift(in: recorded) == ["none"])
   }
 
   @Test("is not assumed for a resource that no rule names")

@@ -23,7 +23,7 @@ extension ApplySetReport {
     var readiness: Value
     var reason: ByteString?
     var drift: Drift
-    /// The JSON form of what has drifted.
+    /// The JSON form of what has drifted, and of the values that an apply keeps.
     var fields: [Value] = []
     var change: ObjectChange?
   }
@@ -54,30 +54,36 @@ extension ApplySetReport {
     let records = try await staged.recordsByKey(at: Array(manifests.keys))
     let comparison = try await compare(manifests.filter { records[$0.key] != nil }, in: set, staged)
 
-    return try manifests.sorted { isOrdered($0.key, before: $1.key) }.map { key, manifest in
+    var entries: [Value] = []
+    for (key, manifest) in manifests.sorted(by: { isOrdered($0.key, before: $1.key) }) {
       let member = ObjectReference(member: manifest, at: key)
-      let found = finding(about: member, manifest, records[key], comparison)
-      var entry = Self.identity(of: member).with("readiness", found.readiness).with(
-        "drift", .string(found.drift.rawValue)
-      )
-      .with("reason", found.reason.map(Value.string))
-      guard found.drift == .changed || found.drift == .missing else { return entry }
-
-      entry = entry.with("fields", .array(found.fields))
-      guard withDiffs, let change = found.change else { return entry }
-      // The diff shows values that the object no longer has.
-      let history = ObjectReference(Self.history, namespace: member.namespace, name: "")
-      guard try admission.allows("read", history) else {
-        return entry.with("omitted", "the diff, which needs the right to read history.keelson.dev")
-      }
-      return entry.with("diff", .string(change.diff)).with("yaml", .string(change.yaml))
+      let found = try await finding(about: member, manifest, records[key], comparison)
+      entries.append(try entry(of: member, found, withDiff: withDiffs))
     }
+    return entries
+  }
+
+  private func entry(of member: ObjectReference, _ found: Finding, withDiff: Bool) throws -> Value {
+    let hasDrifted = found.drift == .changed || found.drift == .missing
+    let fields = found.fields.sorted { $0.string("field") < $1.string("field") }
+    let entry = Self.identity(of: member).with("readiness", found.readiness)
+      .with("drift", .string(found.drift.rawValue))
+      .with("reason", found.reason.map(Value.string))
+      .with("fields", hasDrifted || !fields.isEmpty ? .array(fields) : nil)
+    guard withDiff, hasDrifted, let change = found.change else { return entry }
+
+    // The diff shows values that the object no longer has.
+    let history = ObjectReference(Self.history, namespace: member.namespace, name: "")
+    guard try admission.allows("read", history) else {
+      return entry.with("omitted", "the diff, which needs the right to read history.keelson.dev")
+    }
+    return entry.with("diff", .string(change.diff)).with("yaml", .string(change.yaml))
   }
 
   private func finding(
     about member: ObjectReference, _ manifest: Value, _ record: StoredRecord?,
     _ comparison: Comparison
-  ) -> Finding {
+  ) async throws -> Finding {
     guard let record else {
       let mayGo = ApplyRule.createOnce.mark(on: manifest) != nil
       return Finding(
@@ -100,25 +106,42 @@ extension ApplySetReport {
       case .inProgress(let reason): Finding(readiness: "waiting", reason: reason, drift: drift)
       case .failed(let reason): Finding(readiness: "failed", reason: reason, drift: drift)
       }
-    if drift == .changed {
-      Self.explain(&found, of: member, manifest, live, comparison)
+    guard drift == .changed || drift == .matching else { return found }
+
+    let kept = comparison.members.kept[member.key] ?? []
+    let overridden = try await overriding(kept, of: member)
+    found.fields = kept.map { MemberDrift.entry($0.field.title, "kept", by: $0.field.writer) }
+    if drift == .changed || !overridden.isEmpty {
+      try await explain(&found, of: member, manifest, (record, live), overridden, comparison)
     }
     return found
   }
 
+  /// Returns the kept values that are drift. A client chooses its field manager, so no name excuses
+  /// a value. Only an empty string in the manifest does, or an autoscaler of the object.
+  private func overriding(_ kept: [KeptValue], of member: ObjectReference) async throws
+    -> [KeptValue]
+  {
+    let values = kept.filter { $0.wanted != "" }
+    guard values.contains(where: \.isScale) else { return values }
+    let autoscalers = try await Autoscalers(of: member, in: store)
+    return values.filter { !$0.isScale || !autoscalers.mayHaveSet($0.stored) }
+  }
+
   /// Finds how a member has changed from what its manifest asks for.
-  private static func explain(
-    _ found: inout Finding, of member: ObjectReference, _ manifest: Value, _ stored: Value,
+  private func explain(
+    _ found: inout Finding, of member: ObjectReference, _ manifest: Value,
+    _ stored: (record: StoredRecord, object: Value), _ overridden: [KeptValue],
     _ comparison: Comparison
-  ) {
+  ) async throws {
     let apiVersion = manifest.string("apiVersion")
     func comparable(_ object: Value) -> Value {
       // The plan raises the generation, which is no drift.
       StorageVersion.converted(object, to: apiVersion).with(path: ["metadata", "generation"], nil)
     }
-    let live = comparable(stored)
-    let schema = StorageVersion.schema(
-      of: member.type, apiVersion, in: comparison.members.kinds.table.schema)
+    let live = comparable(stored.object)
+    let table = comparison.members.kinds.table
+    let schema = StorageVersion.schema(of: member.type, apiVersion, in: table.schema)
 
     var applied: Value
     if !comparison.irreparable.contains(ByteString(decoding: member.key)),
@@ -140,9 +163,17 @@ extension ApplySetReport {
     let mayBeMutated =
       comparison.mutators.include(member.type) && MemberDrift.isLastApplied(manifest, to: live)
     let drift = MemberDrift(of: live, from: wanted, schema, mayBeMutated: mayBeMutated)
-    found.drift = drift.isAdmitted ? .matching : .changed
-    found.fields = drift.fields
-    found.change = ObjectChange(member.type, from: wanted, to: live)
+    var edits = EtcdEdits()
+    if let recordHistory {
+      try await edits.search(
+        drift.admitted, of: stored.record, member.type, table, in: store, recordHistory)
+    }
+
+    let isExcused = drift.isAdmitted && edits.certain.isEmpty && overridden.isEmpty
+    found.drift = !isExcused ? .changed : edits.possible.isEmpty ? .matching : .unknown
+    found.fields += drift.fields(with: edits.certain.union(edits.possible))
+    let original = overridden.reduce(wanted) { $1.field.setting($1.wanted, in: $0, schema) }
+    found.change = ObjectChange(member.type, from: original, to: live)
   }
 
   /// Plans the manifests again. A reader must need no right to write and cause no webhook call, so

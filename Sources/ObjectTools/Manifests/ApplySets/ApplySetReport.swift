@@ -28,6 +28,9 @@ package struct ApplySetReport {
   /// Returns the namespaces to try for a user who may not list a collection in all of them.
   package var visibleNamespaces: (ObjectReference) -> [ByteString] = { _ in [] }
 
+  /// Tells the work of admission from an edit through the etcd API.
+  package var recordHistory: (any RecordHistory)?
+
   /// The resource on which users need the verb `read` to see past states.
   static let history = ResourceType(
     virtual: "history", GroupVersionKind(apiVersion: AtomicRequest.apiVersion, kind: "History"),

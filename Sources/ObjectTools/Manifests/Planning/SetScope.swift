@@ -28,6 +28,8 @@ final class SetScope: PlanScope {
   private(set) var restricted: [Bytes: ByteString]
   /// The fields that people's tools have added to the members, by key.
   private(set) var additions: [Bytes: [OwnedField]] = [:]
+  /// The values that controllers have put in place of the manifests', by key.
+  private(set) var kept: [Bytes: [KeptValue]] = [:]
   /// The objects of the input that another apply set has.
   private var claims: [MemberClaim] = []
   private var leftOut: LeftOutObjects
@@ -99,6 +101,7 @@ final class SetScope: PlanScope {
 
   func note(_ result: ImportResult, of manifest: Manifest) -> [ManifestError] {
     additions[manifest.key] = result.additions.isEmpty ? nil : result.additions
+    kept[manifest.key] = result.kept.isEmpty ? nil : result.kept
     restricted[manifest.key] = result.restriction
     return noteOrigin(of: manifest, result) + manifest.warningsIfSuspended(result)
   }

@@ -36,14 +36,26 @@ package struct MemberDrift {
   /// Whether admission accounts for all differences.
   var isAdmitted: Bool { drifted.isEmpty && !differences.isEmpty }
 
-  /// The JSON form of the fields that have drifted.
-  var fields: [Value] {
-    drifted.sorted { $0.title < $1.title }.map { field in
-      let writer = field.writers.max { $0.time ?? "" < $1.time ?? "" }
-      return Value.object(["change": .string(field.change.rawValue), "field": .string(field.title)])
-        .with("manager", writer.map { .string($0.manager) })
-        .with("time", writer?.time.map(Value.string))
+  /// The paths of the differences that admission accounts for.
+  var admitted: [ByteString] { differences.filter { !drifted.contains($0) }.map(\.title) }
+
+  /// Returns the JSON form of the fields that have drifted.
+  /// - Parameter edited: those of `admitted` that an etcd client has changed. Their manager has not.
+  func fields(with edited: Set<ByteString>) -> [Value] {
+    differences.filter { drifted.contains($0) || edited.contains($0.title) }.map { field in
+      let writers = edited.contains(field.title) ? [] : field.writers
+      return Self.entry(
+        field.title, field.change.rawValue, by: writers.max { $0.time ?? "" < $1.time ?? "" })
     }
+  }
+
+  /// Returns the JSON form of one field.
+  static func entry(_ path: ByteString, _ change: ByteString, by writer: OwnedField.Writer?)
+    -> Value
+  {
+    Value.object(["change": .string(change), "field": .string(path)])
+      .with("manager", writer.map { .string($0.manager) })
+      .with("time", writer?.time.map(Value.string))
   }
 
   /// Returns the paths of the fields that a write has changed, as `fields` names them.
@@ -54,6 +66,14 @@ package struct MemberDrift {
   {
     let schema = StorageVersion.schema(of: type, after.string("apiVersion"), in: table.schema)
     return ChangedField.all(from: content(of: before), to: content(of: after), schema).map(\.title)
+  }
+
+  /// Whether two paths are equal, or one leads into the other.
+  package static func overlap(_ first: ByteString, _ second: ByteString) -> Bool {
+    func leads(_ path: ByteString, to other: ByteString) -> Bool {
+      path.isEmpty || other.hasPrefix(path + ".") || other.hasPrefix(path + "[")
+    }
+    return first == second || leads(first, to: second) || leads(second, to: first)
   }
 
   private static func content(of object: Value) -> Value {

@@ -44,6 +44,8 @@ struct ApplySetStatus: AsyncParsableCommand {
     unread += sets.count { $0["error"] != nil }
     if unread > 0 { throw Failure(.error, "\(counted(unread, "apply set")) could not be read") }
     guard exitCode else { return }
+    // A misspelt namespace must not pass the check.
+    if sets.isEmpty { throw Failure(.error, "no apply set was checked; -n or -A selects others") }
     let drifts = sets.flatMap { $0.list("members") }.map { $0.string("drift") }
     if drifts.contains("changed") || drifts.contains("missing") { throw CheckFailed() }
     if drifts.contains("unknown") { throw Failure(.error, "the drift of some objects is unknown") }

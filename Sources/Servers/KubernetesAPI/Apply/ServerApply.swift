@@ -58,6 +58,7 @@ struct ServerApply: Sendable {
     do throws(APIError) {
       var report = ApplySetReport(in: store, for: admission)
       report.visibleNamespaces = visibleNamespaces
+      report.recordHistory = MemberHistory(store: store)
       let response = try await report.response(to: request)
       await audit?.finish(failure: nil)
       return request.applySet?.parent == ApplySet.ofFolder.parent

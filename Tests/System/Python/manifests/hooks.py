@@ -185,6 +185,7 @@ class ReadingBack(Sets):
         self.assertRegex(fields, r"configmap/settings +data.k +removed +\S*admin \(kubectl-edit\)")
         self.assertRegex(fields, r"secret/key +- +deleted +\S*admin")
         control(*status, "other", code=2)
+        control(*status, "-n", "misspelt", code=2)
 
     def test_a_team_lists_the_sets_of_its_namespaces(self):
         self.apply([config_map("settings")])
