@@ -24,7 +24,8 @@ OWN_CHART = Path(__file__).parents[2] / "Charts/ledger"
 BOOKKEEPING = {
     "meta.helm.sh/release-name", "meta.helm.sh/release-namespace", "app.kubernetes.io/managed-by", "applyset.kubernetes.io/part-of",
     "kubectl.kubernetes.io/last-applied-configuration", "uid", "resourceVersion", "generation", "creationTimestamp", "managedFields",
-    "controller-uid", "batch.kubernetes.io/controller-uid", "clusterIP", "clusterIPs", "nodePort", "status"}
+    "controller-uid", "batch.kubernetes.io/controller-uid", "clusterIP", "clusterIPs", "nodePort", "status",
+    "kubernetes.io/service-account.uid"}
 RUNTIME_STATE = {"events", "leases", "ipaddresses"}
 UNWATCHED = ("/registry/events/", "/registry/leases/", "/registry/masterleases/", "/registry/ranges/", "/registry/ipaddresses/",
              f"/registry/secrets/{NAME}/sh.helm.release.")
@@ -33,6 +34,9 @@ PARENT = f"/registry/secrets/{NAME}/{NAME}"
 
 def comparable(value):
     if isinstance(value, dict):
+        # Each store signs its own tokens, and has its own CA.
+        if value.get("type") == "kubernetes.io/service-account-token":
+            value = value | {"data": sorted(value.get("data", {}))}
         members = {name: comparable(member) for name, member in value.items() if name not in BOOKKEEPING}
         return {name: member for name, member in members.items() if member not in ({}, [], None)}
     if isinstance(value, list):
