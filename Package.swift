@@ -312,8 +312,8 @@ let package = Package(
     module(
       "ObjectTools/ObjectRecovery",
       [
-        "APIMachinery", "Dependencies", "Documents", "Kinds", "StoredObjects", "ObjectPrinting",
-        "Primitives", "Registry", "Serialization",
+        "APIMachinery", "Dependencies", "Documents", "FieldManager", "Kinds", "StoredObjects",
+        "ObjectPrinting", "Primitives", "Registry", "Serialization",
       ]),
     module(
       "ObjectTools/TakeoverPreflight",
@@ -647,10 +647,10 @@ let package = Package(
     module(
       "Programs/Kubeadm",
       [
-        "Archive", "Certificates", "CommandRuntime", "Descriptors", "Documents", "Encryption",
-        "Environment", "HTTPTransport", "KeelsonClient", "KubernetesConnection", "LinuxEnvironment",
-        "Member", "Primitives", "Recovery", "ReplicaCore", "S3", "Serialization", "SnapshotFile",
-        "Storage", "StoredObjects",
+        "APIMachinery", "Archive", "Certificates", "CommandRuntime", "Controllers", "Descriptors",
+        "Documents", "Encryption", "Environment", "HTTPTransport", "KeelsonClient",
+        "KubernetesConnection", "LinuxEnvironment", "Member", "Primitives", "Recovery",
+        "ReplicaCore", "S3", "Serialization", "SnapshotFile", "Storage", "StoredObjects",
       ], settings: unoptimized),
     program(
       "Programs/keelsonctl",
@@ -663,7 +663,7 @@ let package = Package(
         "ObjectQueries", "ObjectSources", "PodBootstrap", "Primitives", "Recovery", "ReplicaCore",
         "Replication", "Requests", "S3", "Serialization", "ServiceRecords", "SnapshotFile",
         "SnapshotInput", "SourceClients", "StoreMigration", "StoredObjects", "TakeoverPreflight",
-        "URLs", protobuf,
+        "URLs", "Admission", "Controllers", "Kinds", protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], settings: unoptimized),
     program(

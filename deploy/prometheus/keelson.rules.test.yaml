@@ -112,6 +112,7 @@ tests:
       - {series: 'keelson_problem{job="keelson", instance="authorization_not_applied", problem="authorization_not_applied"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="kms_down", problem="kms_down"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="manifests_differ", problem="manifests_differ"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="volumes_not_released", problem="volumes_not_released"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="two_histories", problem="two_histories"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="peer_unreachable", problem="peer_unreachable"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="learner_behind", problem="learner_behind"}', values: '1x30'}
@@ -157,6 +158,7 @@ tests:
           - {labels: '{alertname="KeelsonAuthorizationNotApplied", instance="authorization_not_applied"}', value: 1}
           - {labels: '{alertname="KeelsonKMSPluginDown", instance="kms_down"}', value: 1}
           - {labels: '{alertname="KeelsonManifestsOutOfSync", instance="manifests_differ"}', value: 1}
+          - {labels: '{alertname="KeelsonVolumesNotReleased", instance="volumes_not_released"}', value: 1}
           - {labels: '{alertname="KeelsonTwoHistories", instance="two_histories"}', value: 1}
           - {labels: '{alertname="KeelsonMemberUnreachable", instance="peer_unreachable"}', value: 1}
           - {labels: '{alertname="KeelsonLearnerBehind", instance="learner_behind"}', value: 1}

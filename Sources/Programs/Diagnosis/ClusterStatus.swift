@@ -27,6 +27,8 @@ package struct ClusterStatus {
   }
 
   let members: [Member]
+  /// Nil while the hold is off, or without a leader.
+  package var volumes: HeldVolumes?
   private let report: Value
   /// Why only the problems of the endpoints are known, if so.
   private var failure: ByteString?
@@ -47,6 +49,7 @@ package struct ClusterStatus {
         report: entry["report"])
     }
     members = all.sorted { $0.name < $1.name }
+    volumes = leader?.report?["volumes"].map(HeldVolumes.init)
   }
 
   /// Creates the status of members that have told only their problems.
@@ -201,5 +204,6 @@ package struct ClusterStatus {
     .with("space", space)
     .with("time", report["time"])
     .with("upgrade", upgrade)
+    .with("volumes", volumes?.value)
   }
 }

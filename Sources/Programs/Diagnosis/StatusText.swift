@@ -19,7 +19,7 @@ package struct StatusText {
   }
 
   package var text: ByteString {
-    [members, facts, findings + verdict].filter { !$0.isEmpty }.joined(separator: "\n")
+    [members, facts, heldVolumes, findings + verdict].filter { !$0.isEmpty }.joined(separator: "\n")
   }
 
   private func paint(_ text: ByteString, _ style: Palette.Style?) -> ByteString {
@@ -44,6 +44,7 @@ package struct StatusText {
       ("Upgrade", status.upgrade?.string("summary")),
       ("Space", status.space.map(space)),
       ("Undo", HistoryReach(status.history).map(undo)),
+      ("Volumes", status.volumes.flatMap(volumes)),
       ("Mirror", status.mirrorLagSeconds.map { "at most \(Age.text($0)) behind its source" }),
       ("Backups", backups),
       ("Full backups", status.backups.flatMap(fullBackups)),
@@ -72,6 +73,25 @@ package struct StatusText {
   private func undo(_ reach: HistoryReach) -> ByteString {
     guard let oldest = reach.seconds, let now = status.seconds else { return "\(reach)" }
     return "\(Age.text(max(0, now - oldest))) back; \(reach)"
+  }
+
+  private func volumes(_ volumes: HeldVolumes) -> ByteString? {
+    guard let first = volumes.next.first else { return nil }
+    let left = Age.text(first.number("secondsLeft"))
+    return "\(volumes.count) held; the first is erased in \(left), unless its claim returns"
+  }
+
+  /// The table leaves out the volumes that the user may not read.
+  private var heldVolumes: ByteString {
+    let named = (status.volumes?.next ?? []).filter { $0["name"] != nil }
+    if named.isEmpty { return "" }
+
+    let rows = named.map {
+      [$0.string("name"), $0.string("claim"), Age.text($0.number("secondsLeft"))]
+        .map(TerminalText.printable)
+    }
+    var table = TableText(["HELD VOLUME", "DELETED CLAIM", "ERASED IN"])
+    return table.lines(rows, withTitles: true)
   }
 
   private var backups: ByteString? {

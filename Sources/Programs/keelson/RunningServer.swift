@@ -21,6 +21,7 @@ struct RunningServer: Sendable {
   private let peers: PeerServer
   private let backups: BackgroundJobs
   private let mirror: MirrorRunner?
+  private let volumes: VolumeHoldThread
   private let kubernetes: KubernetesServer
   private let auditLog: AuditLog?
   private let logger: Logger
@@ -152,12 +153,14 @@ struct RunningServer: Sendable {
       log: configuration.log)
     let certificates = CertificateExpiryMonitor(settings)
     certificates.register(in: metrics)
+    let volumes = VolumeHoldThread(settings, of: member, health, log: configuration.log)
     let report = MemberReport(
-      member: member, health: health, jobs: backups, certificates: certificates)
+      member: member, health: health, jobs: backups, certificates: certificates, volumes: volumes)
     member.writeReports { report.value.json }
     let running = RunningServer(
       member: member, server: server, services: services, peers: peers, backups: backups,
-      mirror: mirror, kubernetes: kubernetes, auditLog: auditLog, logger: logger, health: health,
+      mirror: mirror, volumes: volumes, kubernetes: kubernetes, auditLog: auditLog, logger: logger,
+      health: health,
       recovery: recovery, shutdownDelay: settings.shutdownDelay)
     do {
       try auditLog?.start()
@@ -172,6 +175,7 @@ struct RunningServer: Sendable {
       certificates.follow(logger, health)
       services.followMetrics()
       try backups.start(kubernetes)
+      if settings.standalone == nil { try volumes.start() }
       let supervisor = ArchiveSupervisor(
         member: member, jobs: backups, flags: settings.backups, health: health, logger: logger)
       Task { try await supervisor.run() }
@@ -229,6 +233,7 @@ struct RunningServer: Sendable {
     if member.isReady { recovery.check() }
 
     mirror?.stop()
+    volumes.stop()
     services.announceShutdown()
     await kubernetes.api?.withdrawEndpoint()
     // A member that has not joined was never ready, so no load balancer sends clients to it.

@@ -56,12 +56,16 @@ extension KubernetesAPI {
   }
 }
 
-extension KubernetesContext {
+extension Member {
   /// Whether another store is being copied into this one, so that the server must write nothing of its own.
   var isPausedForMigration: Bool {
     let key = ControllerPause.key
-    return member.store.get(key, in: 0..<key.count).record.map { $0.lease != .none } ?? false
+    return store.get(key, in: 0..<key.count).record.map { $0.lease != .none } ?? false
   }
+}
+
+extension KubernetesContext {
+  var isPausedForMigration: Bool { member.isPausedForMigration }
 
   /// Prepares a write of the server's own. May block on disk I/O.
   fileprivate func transaction(

@@ -26,6 +26,12 @@ public enum KubernetesLimits {
   public static let queuedApplyBytes = 128 * 1024 * 1024
   /// How long an atomic apply may wait and plan. It then gets 504, and nothing is written.
   public static let applySeconds: Int64 = 240
+  /// The maximum number of held volumes that `status` lists. It counts the others.
+  public static let reportedVolumes = 100
+  /// The maximum number of held volumes that the leader releases in one pass. The others follow a second later.
+  public static let volumeReleasesPerPass = 100
+  /// How long a kube-apiserver holds volumes without a Keelson leader, at most. The policy's binding then expires.
+  public static let volumeHoldLeaseSeconds: Int64 = 600
   /// The maximum number of objects in one page of a paginated list. The rest follows in further pages.
   public static let listPageObjects: Int64 = 10_000
   /// The maximum stored size of the objects in one page. The rest follows in further pages.

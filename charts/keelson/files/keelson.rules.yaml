@@ -362,6 +362,14 @@ groups:
         annotations:
           summary: The manifests folder of Keelson at {{ $labels.instance }} is not applied, or differs from another member's.
           description: The store keeps the last version that was applied. The member's log names the error.
+      - alert: KeelsonVolumesNotReleased
+        expr: keelson_problem{job=~".*keelson.*", problem="volumes_not_released"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Keelson at {{ $labels.instance }} cannot release held volumes.
+          description: They keep their storage after the grace period. The member's log names the object that it cannot read.
       - alert: KeelsonKMSPluginDown
         expr: keelson_problem{job=~".*keelson.*", problem="kms_down"} == 1
         for: 1m

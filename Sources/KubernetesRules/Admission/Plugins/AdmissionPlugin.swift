@@ -6,7 +6,7 @@ internal import KeelsonRequests
 
 /// A built-in admission plugin. It can read only the records whose keys it requires.
 protocol AdmissionPlugin: Sendable {
-  /// The name in flags; nil for a check that kube-apiserver always makes.
+  /// The name in flags; nil for a check that the lists of plugins do not switch.
   var name: AdmissionPluginName? { get }
   /// The resources that the plugin handles; nil for all.
   var resources: [ResourceType]? { get }

@@ -16,7 +16,7 @@ public import KeelsonRequests
 /// 5. ValidatingAdmissionPolicy, then ValidatingAdmissionWebhook (`validateDynamically`).
 /// 6. ResourceQuota (`chargeQuotas`).
 extension AdmissionChain {
-  /// The built-in plugins, in kube-apiserver's order and under its names.
+  /// kube-apiserver's built-in plugins, in its order and under its names, and then Keelson's own.
   private static let plugins: [any AdmissionPlugin] = [
     NamespaceLifecyclePlugin(),
     LimitRangerPlugin(),
@@ -43,6 +43,7 @@ extension AdmissionChain {
     DeviceAccessPlugin(),
     PodTopologyLabelsPlugin(),
     PodResizePlugin(),
+    VolumeHoldPlugin(),
   ]
 
   private static let onCreate = PluginTable(plugins) { $0.creates }

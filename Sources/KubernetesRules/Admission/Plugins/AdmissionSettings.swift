@@ -49,6 +49,8 @@ public struct AdmissionSettings: Hashable, Sendable {
   public var release = KubernetesRelease.newest
   /// Whether a controller creates the `default` ServiceAccount of each namespace, so that pods need not wait for it.
   public var assumesDefaultAccount = false
+  /// How long a volume that would be erased is held after its claim has gone; zero holds none.
+  package var volumeGraceSeconds: Int64 = 0
 
   public init() {}
 

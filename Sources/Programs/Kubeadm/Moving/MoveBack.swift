@@ -228,6 +228,10 @@ package struct MoveBack {
       Self.revert(&$0, for: pod, pinning: isDefault ? nil : image)
     }
     Output.write("This node runs \(image), and kubeadm-config no longer names Keelson.\n")
+    // No leader would release the volumes, and the policy's binding would take minutes to expire.
+    if try await retrying(for: KubeadmLimits.podStart, VolumeHoldSwitch(api.client).remove) {
+      Output.write("Volumes are no longer held after their claim is deleted.\n")
+    }
 
     var remaining: [String] = []
     for other in try await api.storePods() where await program(in: other) != .etcd {

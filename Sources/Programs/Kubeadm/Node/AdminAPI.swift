@@ -1,11 +1,11 @@
 internal import KeelsonCommandRuntime
 package import KeelsonDocuments
-internal import KeelsonKubernetesConnection
+package import KeelsonKubernetesConnection
 internal import KeelsonPrimitives
 
 /// The cluster's Kubernetes API, with kubeadm's `admin.conf`.
 package struct AdminAPI: Sendable {
-  private let client: APIClient
+  package let client: APIClient
 
   private static let namespace = "/api/v1/namespaces/kube-system/"
   private static let configMap = "configmaps/kubeadm-config"

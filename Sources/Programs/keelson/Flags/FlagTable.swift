@@ -72,6 +72,10 @@ extension FlagDefinition {
       "Kubernetes controllers to run on the leader. *,-garbagecollector runs all but that one, and an empty list none."
     ),
     works(
+      "volume-grace-period", .duration, "1h", .member,
+      "How long the Kubernetes API holds a volume with the policy Delete or Recycle after its claim is deleted. 0 holds none."
+    ),
+    works(
       "manifests-dir", .text, "", .member,
       "Directory of Kubernetes manifests that are applied atomically whenever they change."),
     works(

@@ -17,6 +17,7 @@ extension KubernetesOptions {
     webhookCredentials = try WebhookFlags.credentials(in: configured)
     admission = configured.settings
     admission.allowsPrivileged = values.flag("allow-privileged")
+    admission.volumeGraceSeconds = try Self.volumeGraceSeconds(values)
     admission.callsWebhooksForReviews = try APIServerFeatureGates.callWebhooksForReviews(
       values.list("feature-gates"))
     admission.disabledPlugins = try Self.disabledPlugins(values)
@@ -61,6 +62,21 @@ extension KubernetesOptions {
           of: ConfigurationFile.path(String(file), besides: path), flag: flag)
       }
     }
+  }
+
+  private static func volumeGraceSeconds(_ values: FlagValues) throws(FlagError) -> Int64 {
+    let nanoseconds = values.nanoseconds("volume-grace-period")
+    guard nanoseconds == 0 || nanoseconds >= 1_000_000_000 else {
+      throw FlagError(description: "--volume-grace-period must be 0, or at least 1s")
+    }
+    if nanoseconds > 0, values.isGiven("volume-grace-period"),
+      values.list("listen-kube-urls").isEmpty
+    {
+      throw FlagError(
+        description: "--volume-grace-period needs --listen-kube-urls. Behind a kube-apiserver, run"
+          + " 'keelsonctl kube hold-volumes'")
+    }
+    return nanoseconds / 1_000_000_000
   }
 
   private static func disabledPlugins(_ values: FlagValues) throws(FlagError) -> Set<

@@ -3,6 +3,7 @@ internal import KeelsonDocuments
 internal import KeelsonEnvironment
 internal import KeelsonEtcdAPI
 internal import KeelsonJobs
+internal import KeelsonKubernetesAPI
 internal import KeelsonLinuxEnvironment
 internal import KeelsonMVCC
 internal import KeelsonMember
@@ -17,6 +18,7 @@ struct MemberReport: Sendable {
   let health: MemberHealth
   let jobs: BackgroundJobs
   let certificates: CertificateExpiryMonitor
+  let volumes: VolumeHoldThread
 
   /// May block, to read certificates and the compaction policy.
   var value: Value {
@@ -45,6 +47,7 @@ struct MemberReport: Sendable {
     .with("history", lag == nil ? history : nil)
     .with("localArchive", localArchive)
     .with("mirrorLagSeconds", lag.map(Value.integer))
+    .with("volumes", volumes.report)
   }
 
   private func problems(at now: WallTime) -> [Problem] {

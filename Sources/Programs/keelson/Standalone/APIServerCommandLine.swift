@@ -87,7 +87,7 @@ struct APIServerCommandLine {
   func memberArguments(dataDirectory: String) throws(FlagError) -> [String] {
     try refuseProduction()
     var flags = [
-      "data-dir": dataDirectory, "unsafe-no-fsync": "true",
+      "data-dir": dataDirectory, "unsafe-no-fsync": "true", "volume-grace-period": "0",
       "listen-kube-urls": try APIServerSpellings.listenURL(
         host: text("bind-address"), port: text("secure-port")),
       "cipher-suites": text("tls-cipher-suites"),

@@ -14,6 +14,7 @@ enum ObjectCommands {
         KubeGet.self, KubeDescribe.self, KubeDelete.self, KubeHistory.self, KubeUndo.self,
         KubeRecover.self, KubeExplain.self, KubeResources.self,
       ]),
+    CommandGroup(name: "Volume", subcommands: [KubeHoldVolumes.self, KubeReleaseVolume.self]),
     CommandGroup(
       name: "Access review",
       subcommands: [

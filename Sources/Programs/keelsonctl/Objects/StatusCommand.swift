@@ -1,9 +1,13 @@
 internal import ArgumentParser
 internal import KeelsonClient
+internal import KeelsonControllers
 internal import KeelsonDiagnosis
 internal import KeelsonDocuments
+internal import KeelsonEncryption
 internal import KeelsonKubeadm
+internal import KeelsonObjectSources
 internal import KeelsonPrimitives
+internal import KeelsonSourceClients
 
 struct StatusCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -11,8 +15,8 @@ struct StatusCommand: AsyncParsableCommand {
     abstract: "Shows whether the cluster is healthy, and what to do about each problem.",
     usage: "\(Invocation.kube) status [options]",
     discussion: """
-      It shows the members, their releases, the space, the history, the backups and the \
-      certificates. One member asks all others, and needs no leader for that.
+      It shows the members, their releases, the space, the history, the held volumes, the backups \
+      and the certificates. One member asks all others, and needs no leader for that.
 
       The exit code is 0 if the cluster is healthy, 1 if there is a warning or something could not \
       be checked, and 2 if there is an error or no member responds.
@@ -32,9 +36,13 @@ struct StatusCommand: AsyncParsableCommand {
     if let client = try kube.client(global) {
       let timeout = Plugin.flags?.timeoutSeconds == nil ? Self.timeout : nil
       status = try await .ask(client, timeout: timeout)
+      await identifyVolumes(of: &status) { APISource(client) }
     } else {
       let session = try await Session.ofObjects(global, toleratesOutage: true)
       status = try await .ask(session.client, session.settings)
+      await identifyVolumes(of: &status) {
+        try await StoreSource.etcd(EncryptionOptions.parse([]).store(session.client))
+      }
     }
     await checkClusterFiles(of: &status)
 
@@ -50,6 +58,17 @@ struct StatusCommand: AsyncParsableCommand {
     // Every failure of this command has the exit code 2, and the output has the reason already.
     case .error: throw Failure(.error, "")
     }
+  }
+
+  /// Names the held volumes. A user who may not read them learns only their number.
+  private func identifyVolumes(
+    of status: inout ClusterStatus, in source: () async throws -> any ObjectSource
+  ) async {
+    guard var volumes = status.volumes, volumes.count > 0 else { return }
+    _ = try? await source().list(ObjectSelection(VolumeHolds.volumeType, in: nil)) {
+      if let volume = $0.value { volumes.identify(volume) }
+    }
+    status.volumes = volumes
   }
 
   /// On a node of the cluster, compares its files with their copy, because its member cannot see them.

@@ -40,6 +40,7 @@ package struct Problem: Hashable, Sendable {
     case archiveGap = "archive_gap"
     case archiveUpkeepFails = "archive_upkeep_fails"
     case localArchiveStopped = "local_archive_stopped"
+    case volumesNotReleased = "volumes_not_released"
     case manifestsDiffer = "manifests_differ"
     case certificateExpiring = "certificate_expiring"
   }

@@ -29,6 +29,20 @@ class RunUnderKubeAPIServer(guide.Guide):
         eventually kubectl create configmap renewed -n shop"""
 
 
+class HoldVolumes(guide.Guide):
+    page = "control-plane/hold-volumes.md"
+    setup = """
+        start_member
+        size='{storage: 1Gi}' modes='accessModes: [ReadWriteOnce]'
+        uid=$(kubectl create -o 'jsonpath={.metadata.uid}' -f - <<<"---
+          {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: orders}, spec: {$modes, resources: {requests: $size}}}")
+        kubectl create -f - <<<"---
+          {apiVersion: v1, kind: PersistentVolume, metadata: {name: orders-disk}, spec: {$modes, capacity: $size, hostPath: {path: /d},
+           persistentVolumeReclaimPolicy: Delete, claimRef: {namespace: default, name: orders, uid: '$uid'}}}\""""
+    before = {"keelson status": "eventually prints HELD kubectl keelson status"}
+    elsewhere = {"Behind a kube-apiserver": "volumes/erasing.py"}
+
+
 class MoveAStoppedEtcd(guide.Guide):
     page = "control-plane/move-an-etcd-service.md"
     setup = """

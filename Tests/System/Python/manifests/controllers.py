@@ -89,7 +89,7 @@ class Controllers(Case):
         self.addCleanup(disks.cleanup)
         self.disks = Path(disks.name)
 
-        self.member = Member(self, "--unsafe-no-fsync").start()
+        self.member = Member(self, "--unsafe-no-fsync", "--volume-grace-period=0").start()
         self.api = f"--kubeconfig={self.member.kubeconfig}"
         manager = self.start(
             PEERS / "kubernetes/bin/kube-controller-manager", self.api, "--secure-port=0", f"--controllers={','.join(CONTROLLERS)}",
