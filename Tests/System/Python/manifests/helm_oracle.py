@@ -29,13 +29,14 @@ BOOKKEEPING = {
 RUNTIME_STATE = {"events", "leases", "ipaddresses"}
 UNWATCHED = ("/registry/events/", "/registry/leases/", "/registry/masterleases/", "/registry/ranges/", "/registry/ipaddresses/",
              f"/registry/secrets/{NAME}/sh.helm.release.")
+TOKEN = "kubernetes.io/service-account-token"
 PARENT = f"/registry/secrets/{NAME}/{NAME}"
 
 
 def comparable(value):
     if isinstance(value, dict):
         # Each store signs its own tokens, and has its own CA.
-        if value.get("type") == "kubernetes.io/service-account-token":
+        if value.get("type") == TOKEN:
             value = value | {"data": sorted(value.get("data", {}))}
         members = {name: comparable(member) for name, member in value.items() if name not in BOOKKEEPING}
         return {name: member for name, member in members.items() if member not in ({}, [], None)}
@@ -91,6 +92,9 @@ class Side:
             return
         is_deletion = "value" not in event["kv"]
         value = base64.b64decode(event["prev_kv" if is_deletion else "kv"]["value"])
+        # The member fills in a token Secret at a time of its own.
+        if key.startswith("/registry/secrets/") and TOKEN.encode() in value and event["kv"].get("version", 0) > 1:
+            return
         if b"helm.sh/hook" not in value:
             change = "objects"
         elif is_deletion or event["kv"]["version"] == 1:
@@ -105,9 +109,11 @@ class Side:
             crds = self.member.get(collection("CustomResourceDefinition"))["items"]
             served = {each["name"] for each in self.member.get("/apis")["groups"] if "k8s.io" not in each["name"] and "." in each["name"]}
             is_deleting = any("deletionTimestamp" in crd["metadata"] for crd in crds)
-            return not is_deleting and served - {"keelson.dev"} <= {crd["spec"]["group"] for crd in crds}
+            secrets = self.member.get("/api/v1/secrets")["items"]
+            has_tokens = all("token" in secret.get("data", {}) for secret in secrets if secret["type"] == TOKEN)
+            return has_tokens and not is_deleting and served - {"keelson.dev"} <= {crd["spec"]["group"] for crd in crds}
 
-        until(has_settled, "deleted CRDs to go")
+        until(has_settled, "deleted CRDs to go, and tokens to be issued")
         found = {}
         with closing(self.member.connect()) as connection:
             def get(path):
