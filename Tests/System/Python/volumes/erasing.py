@@ -173,6 +173,31 @@ class BehindKubeAPIServer(Disks):
         self.assertIn("must not encrypt", control("kube", "hold-volumes", self.api, code=1))
         self.assertEqual([self.admin.status(POLICY), self.admin.status(BINDING)], [404, 404])
 
+    def test_a_policy_that_is_not_enforced_is_removed_again(self):
+        self.start_server(self.url, "--disable-admission-plugins=ValidatingAdmissionPolicy")
+        self.assertIn("does not enforce", control("kube", "hold-volumes", self.api, code=1))
+        self.assertEqual([self.admin.status(POLICY), self.admin.status(BINDING)], [404, 404])
+
+    def test_a_restore_keeps_the_hold(self):
+        self.start_server(self.url)
+        self.start_manager()
+        control("kube", "hold-volumes", self.api)
+        self.bind("a")
+        self.delete_claim("a")
+        control("snapshot", "save", self.folder / "saved.db", self.etcd)
+        self.server.kill()
+        self.store.stop()
+
+        url = f"http://127.0.0.1:{next(PORTS)}"
+        self.etcd = f"--endpoints={url}"
+        control("snapshot", "restore", self.folder / "saved.db", f"--data-dir={self.folder}/etcd-{url[-5:]}")
+        self.start_etcd(PROGRAMS / "keelson", url=url)
+        denials = self.denials("a")
+        self.start_server(url)
+        wait(lambda: self.denials("a") > denials and "a" in held(self.etcd), "the hold in the restored store")
+        self.assertTrue(self.binding_has_lease())
+        self.assertTrue(self.has_data("a"))
+
     def test_a_server_without_admission_policies_is_refused(self):
         self.start_server(
             self.url, "--disable-admission-plugins=ValidatingAdmissionPolicy",

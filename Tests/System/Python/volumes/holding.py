@@ -4,7 +4,7 @@ import json
 import unittest
 
 from disks import CLAIMS, RELEASED, VOLUMES, claim, control, held, status, volume
-from harness import PROGRAMS, RBAC, Case, Member, encryption, named, run, until
+from harness import PORTS, PROGRAMS, RBAC, Case, EnvtestFiles, Member, encryption, named, run, until
 
 
 class Holding(Case):
@@ -73,6 +73,14 @@ class Holding(Case):
         control("kube", "recover", "pvc/a", f"--revision={stored['mod_revision']}", "--yes", self.api)
         until(lambda: RELEASED not in self.member.get(f"{VOLUMES}/a")["metadata"].get("annotations", {}), "the new hold")
         self.assertFalse(self.may_be_released("a"))
+
+    def test_the_server_for_envtest_holds_nothing(self):
+        files, port, program = EnvtestFiles(self.folder), next(PORTS), self.folder / "kube-apiserver"
+        program.symlink_to(PROGRAMS / "keelson")
+        self.member = files.client(port)
+        self.start(program, *files.flags(port, "")).wait_until(lambda: self.member.status("/readyz") == 200)
+        self.bind("a")
+        self.assertTrue(self.may_be_released("a"))
 
     def test_the_flag_needs_the_kubernetes_api(self):
         refusal = run(PROGRAMS / "keelson", "--check-settings", f"--data-dir={self.folder}/m", "--volume-grace-period=1h")
