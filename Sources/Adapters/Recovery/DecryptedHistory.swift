@@ -47,24 +47,33 @@ package struct DecryptedHistory: RecordHistory {
   package func records(
     at wanted: [Bytes], revision: Revision?, where isWanted: (StoredRecord) -> Bool
   ) async throws -> [StoredRecord] {
-    let found = try await base.records(at: wanted.map(keys.prefix.stored), revision: revision) {
+    var found = try await base.records(at: wanted.map(keys.prefix.stored), revision: revision) {
       isWanted(keys.readable($0))
     }
-    return found.map(keys.readable)
+    decrypt(&found)
+    return found
   }
 
   package func replacedRecords(
     at wanted: [Bytes], since revision: Revision, where isWanted: (StoredRecord) -> Bool
   ) async throws -> [StoredRecord] {
-    let found = try await base.replacedRecords(at: wanted.map(keys.prefix.stored), since: revision)
+    var found = try await base.replacedRecords(at: wanted.map(keys.prefix.stored), since: revision)
     {
       isWanted(keys.readable($0))
     }
-    return found.map(keys.readable)
+    decrypt(&found)
+    return found
   }
 
   package func revision(at moment: PastMoment) async throws -> Revision? {
     try await base.revision(at: moment)
+  }
+
+  /// It works in place, so that no value is in memory both encrypted and in clear text for long.
+  private func decrypt(_ records: inout [StoredRecord]) {
+    for index in records.indices {
+      records[index] = keys.readable(records[index])
+    }
   }
 }
 

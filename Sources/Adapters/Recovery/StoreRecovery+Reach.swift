@@ -50,7 +50,7 @@ extension StoreRecovery {
     } catch let error where error is SourceFailure || error is BackupFailure {
       throw SourceFailure("\(refusal)\nIn the backups: \(error)")
     }
-    throw SourceFailure("\(refusal). The store has no backups: \(olderStates)")
+    throw SourceFailure("\(refusal)\nThe store has no backups: \(olderStates)")
   }
 
   private func fillFromStore(_ search: inout RecoverySearch) async throws -> Findings {
@@ -70,11 +70,12 @@ extension StoreRecovery {
     else { return Findings(source: Self.storeName) }
 
     let hasRecentObjects = !search.objects.isEmpty
-    var findings = try await inBackups(after: noDeletion(of: lost)) {
+    var findings = try await inBackups(after: notFound(lost, in: Self.storeName, .history)) {
       try await fill(&search, from: $0, own: $1, continuing: reach.oldest)
     }
     if search.unsatisfied != nil {
       findings.warnings.insert("note: \(findings.source) has no such deletion either", at: 0)
+      findings.source = Self.storeName
     } else if hasRecentObjects {
       findings.source += " and \(Self.storeName)"
     }
@@ -106,7 +107,8 @@ extension StoreRecovery {
 
     switch origin {
     case .history:
-      return await noDeletion(of: selection)
+      return "\(source) has no deletion of \(Self.title(of: selection))"
+        + Self.searchedPeriod(try? await history.reach())
         + ". For an earlier state of a live object, add --at or --revision."
         + " Otherwise check the name and the namespace: 'history --since 1h' lists recent changes"
     case .snapshot(let snapshot, _):
@@ -114,11 +116,6 @@ extension StoreRecovery {
     // The search of a target has its own note on how far back it went.
     case .archive: return missing + condition
     }
-  }
-
-  private func noDeletion(of selection: RecoverySearch.Selection) async -> String {
-    "\(Self.storeName) has no deletion of \(Self.title(of: selection))"
-      + Self.searchedPeriod(try? await history.reach())
   }
 
   private static func title(of selection: RecoverySearch.Selection) -> String {

@@ -133,7 +133,8 @@ extension HistoryGaps {
     if page["isInterrupted"] == true { isInterrupted = true }
     earlierTimelines = page["earlierTimelines"]?.string ?? earlierTimelines
     let omission = page["omitted"]?.string.map { "the list lacks \($0)" as ByteString }
-    for case let warning? in [page["gap"]?.string, omission] where !warnings.contains(warning) {
+    for case let warning? in [page["gap"]?.string, omission]
+    where !warnings.contains(warning) && warning != earlierTimelines {
       warnings.append(warning)
     }
   }

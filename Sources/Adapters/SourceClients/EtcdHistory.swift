@@ -182,8 +182,9 @@ package struct EtcdHistory: RecordHistory {
         of: .key(key), after: Revision(.max), through: nil, continuing: nil)
       return true
     } catch {
-      guard error.code == .unimplemented else { throw error }
-      return false
+      // A role may cover the keys below a prefix, and not the prefix as a key.
+      guard error.code == .unimplemented || error.code == .permissionDenied else { throw error }
+      return error.code == .permissionDenied
     }
   }
 

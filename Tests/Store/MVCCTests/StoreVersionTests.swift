@@ -78,7 +78,7 @@ struct StoreVersionTests {
     let step = try SteppedStore()
     try step.put("a", "1")
     try step.put("a", "2")
-    try step.compactAll()
+    try step.apply(.compact(Revision(3)))
 
     let query = VersionQuery(.replaced(since: Revision(2)), of: KeyRange(bytes("a")))
     #expect(throws: StoreError.compacted) { try step.store.versions(query) }

@@ -18,9 +18,22 @@ extension WriteLog {
   package mutating func add(
     _ selection: WriteSelection, _ table: ResourceTable, from history: some RecordHistory
   ) async throws {
-    let places = selection.places(in: table)
-    let candidates = try await candidates(for: selection, at: places, table, in: history)
-    try await add(places, only: candidates, from: history)
+    // A release can have objects in any namespace.
+    let home = selection.release == nil ? selection.namespace : nil
+    var places = selection.places(in: home, table)
+    var only: Set<Bytes>?
+    if !selection.hasOnlyNames, selection.author != nil || selection.readsObjects {
+      only = try await candidates(
+        for: selection, byContents: selection.readsObjects, at: places, table, in: history)
+    }
+    try await add(places, only: only, from: history)
+
+    // So can the releases of a namespace, but that search costs as much as the cluster's writes.
+    if let home, !selection.hasOnlyNames, try await hasReleaseWrite(in: home, of: history) {
+      places = selection.places(in: nil, table)
+      only = try await candidates(for: selection, byContents: true, at: places, table, in: history)
+      try await add(places, only: only, from: history)
+    }
 
     // Every deletion in these places has been read, whatever has caused it.
     let searched = KeyScope(places)
@@ -30,33 +43,55 @@ extension WriteLog {
       try await add(dependents.keys.filter { !searched.covers($0) }, from: history)
     }
     try await addDependencies(table, from: history)
+
+    // Helm writes a record whenever it changes a release, whose objects can be in any namespace.
+    guard selection.namespace != nil, selection.release == nil else { return }
+    let records = (initial.values + entries.compactMap(\.state)).filter(HelmRelease.isRecord)
+    let releases = Set(records.compactMap { $0.object.flatMap(HelmRelease.init(of:)) })
+    for name in releases.filter({ $0.namespace == selection.namespace }).map(\.name).sorted() {
+      var ofRelease = selection
+      ofRelease.release = name
+      try await add(ofRelease, table, from: history)
+    }
   }
 
-  /// Returns the keys that an author or the contents of objects leave to be read; nil for all.
-  private func candidates(
-    for selection: WriteSelection, at places: [Bytes], _ table: ResourceTable,
-    in history: some RecordHistory
-  ) async throws -> Set<Bytes>? {
-    let hasOnlyNames = selection.objects?.allSatisfy { !$0.name.isEmpty } == true
-    guard !hasOnlyNames, selection.author != nil || selection.readsObjects else { return nil }
+  /// Whether Helm's record of a release in a namespace has been written or deleted.
+  private func hasReleaseWrite(in namespace: ByteString, of history: some RecordHistory)
+    async throws -> Bool
+  {
+    let stores = [ResourceType.configMaps, .secrets].map { $0.prefix(namespace: namespace) }
+    let records = stores.map { $0 + "sh.helm.release.".utf8 }
+    var isFound = false
+    _ = try await history.forEachWrite(of: stores, after: start, through: end) { record in
+      isFound = isFound || records.contains { record.key.starts(with: $0) }
+      return false
+    } body: { _, _ in
+    }
+    return isFound
+  }
 
+  /// Returns the keys that may have a selected write, by their objects or else by their authors.
+  private func candidates(
+    for selection: WriteSelection, byContents: Bool, at places: [Bytes], _ table: ResourceTable,
+    in history: some RecordHistory
+  ) async throws -> Set<Bytes> {
     let places = KeyScope(places).keys
     let found = KeyCollector()
     _ = try await history.forEachWrite(of: places, after: start, through: end) { record in
       if found.keys.contains(record.key) { return false }
       // Any deletion may follow from a selected one.
       let isDeletion = record.value.isEmpty || record.isTerminating
-      if isDeletion || selection.readsObjects && selection.mayInclude(record, table) {
+      if isDeletion || byContents && selection.mayInclude(record, table) {
         found.keys.insert(record.key)
       }
-      return !isDeletion && !selection.readsObjects
+      return !isDeletion && !byContents
     } body: { record, author in
       // The undo counts the writes that have no user's name.
       if selection.includes(author) || author?.isEtcdClient != false {
         found.keys.insert(record.key)
       }
     }
-    guard selection.readsObjects else { return found.keys }
+    guard byContents else { return found.keys }
 
     _ = try await history.replacedRecords(at: places, since: start) { record in
       if !found.keys.contains(record.key), selection.mayInclude(record, table) {

@@ -7,20 +7,23 @@ internal import KeelsonStoredObjects
 
 /// What an undo must read to find the selected writes.
 extension WriteSelection {
-  /// Returns the keys and prefixes of all objects that can be selected for their own sake.
-  func places(in table: ResourceTable) -> [Bytes] {
-    // A release can have objects in any namespace.
-    let home = release == nil ? namespace : nil
+  /// Returns the keys and prefixes of the selected kinds and objects.
+  /// - Parameter home: the only namespace of the kinds; nil for all.
+  func places(in home: ByteString?, _ table: ResourceTable) -> [Bytes] {
     guard let objects else { return table.prefixes(in: home.map { [$0] }) }
     return objects.map { $0.name.isEmpty ? $0.type.prefix(namespace: home) : $0.key }
   }
+
+  var hasOnlyNames: Bool { objects?.allSatisfy { !$0.name.isEmpty } == true }
 
   /// Whether an object can be selected before a write or after it, if this is its state then.
   func mayInclude(_ record: StoredRecord, _ table: ResourceTable) -> Bool {
     guard let type = table.type(ofKey: record.key) else { return false }
     if record.isEncrypted { return true }
     // Most objects belong to no release, or to another one, and decoding them takes far longer.
-    if let release, !ByteString(decoding: record.value).contains(release) { return false }
+    let home = type.identity(ofKey: record.key)?.namespace ?? namespace
+    let mark = release ?? (home == namespace ?? home ? nil : "meta.helm.sh")
+    if let mark, !ByteString(decoding: record.value).contains(mark) { return false }
     return includesObject(of: PastWrite(type, from: record.objectOrStandIn(type), to: nil, by: nil))
   }
 }

@@ -45,8 +45,9 @@ extension Inspection {
         let earlier = try archive.earlierTimelines(than: catalog.timeline, since: start)
       else { return page }
       // The revisions before this timeline are no gap in it. A restore has skipped most of them.
-      return page.with("earlierTimelines", .string(ByteString(earlier)))
-        .with("gap", page["isInterrupted"] == nil ? nil : page["gap"])
+      let note = Value.string(ByteString(earlier))
+      return page.with("earlierTimelines", note)
+        .with("gap", page["isInterrupted"] == nil ? note : page["gap"])
     } catch {
       throw error as? APIError ?? .internalError("the backups cannot be read: \(error)")
     }

@@ -161,6 +161,23 @@ struct SelectedWritesTests {
     #expect(counts[0] == counts[1])
   }
 
+  @Test("does not grow with the writes to other namespaces, if it selects one namespace")
+  func oneNamespace() async throws {
+    let start = store.revision
+    try create("ConfigMap", "mistake", in: "shop", as: "ann")
+    var selection = WriteSelection()
+    selection.namespace = "shop"
+
+    var counts: [Int] = []
+    for number in 0..<2 {
+      try create("ConfigMap", "new\(number)", in: "other", as: "bob")
+      let history = CountedHistory(store)
+      _ = try await log(after: start, selection, in: history)
+      counts.append(history.count)
+    }
+    #expect(counts[0] == counts[1])
+  }
+
   @Test("is kept in memory only if it can be selected")
   func memory() async throws {
     let part = try create("ConfigMap", "part", in: "other", release: "web")
@@ -207,6 +224,7 @@ struct SelectedWritesTests {
           try store.cluster.get(yaml("{apiVersion: v1, kind: Namespace, metadata: {name: shop}}"))))
 
       let start = store.revision
+      try create("Secret", "sh.helm.release.v1.web.v1", in: "shop", as: "ann")
       for number in 0..<6 {
         let object = try #require(objects.randomElement(using: &random))
         let user: ByteString = Bool.random(using: &random) ? "ann" : "bob"
@@ -229,7 +247,8 @@ struct SelectedWritesTests {
         let selected = try await log(after: start, selection, in: CountedHistory(store))
         let expected = try await lines(selection, in: whole)
         let replay = TestSettings.replay(seed: seed, filter: "SelectedWritesTests/model")
-        #expect(try await lines(selection, in: selected) == expected, "\(replay)")
+        let found = try await lines(selection, in: selected)
+        #expect(found == expected, "\(replay)")
       }
     }
   }

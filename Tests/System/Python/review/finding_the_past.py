@@ -6,7 +6,7 @@ import time
 import unittest
 from datetime import UTC, datetime
 
-from harness import PROGRAMS, Case, must_run, named, run, until
+from harness import PEERS, PROGRAMS, Case, must_run, named, run, until
 from support import Cluster, archive_and_compact, core
 
 USERS = {"ann": ["system:masters"], "bob": ["system:masters"], "eve": []}
@@ -135,8 +135,8 @@ class Past(Case):
         archive_and_compact([self.cluster])
 
         for api in self.apis:
-            for command in ["history", since, "--people"], ["history", "cm/prices"], ["undo", since, "--yes"], ["recover", "cm/prices", "--yes"]:
-                output = self.kube(*command, *api, code=1)
+            for command in f"history {since} --people", "history cm/prices", f"undo {since} --yes", "recover cm/prices --yes":
+                output = self.kube(*command.split(), *api, code=1)
                 self.assertIn(f"add --timeline {earlier}", output)
                 self.assertNotIn("lack the revisions", output)
             self.assertRegex(self.kube("history", since, f"--timeline={earlier}", *api), "deleted .*configmaps/prices +ann")
@@ -151,6 +151,30 @@ class Past(Case):
         self.ann.create(core("configmaps"), named("mistake"))
         archive_and_compact([self.cluster])
         self.assertIn("- configmap/mistake", self.kube("undo", "--since=1h", "--author=ann", "--dry-run"))
+
+
+class Etcd(Case):
+    def test_an_undo_finds_its_selection_without_an_index(self):
+        _, url = self.start_etcd(PEERS / "bin/etcd")
+
+        def control(*words):
+            return must_run(PROGRAMS / "keelsonctl", f"--endpoints={url}", *words)
+
+        def store(name, *owners):
+            references = [{"apiVersion": "v1", "kind": "ConfigMap", "name": owner, "uid": owner} for owner in owners]
+            metadata = {"name": name, "namespace": "shop", "uid": name, "ownerReferences": references}
+            control("put", f"/registry/configmaps/shop/{name}", json.dumps({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata}))
+
+        control("put", "/registry/namespaces/shop", json.dumps({"apiVersion": "v1", "kind": "Namespace", **named("shop")}))
+        store("owner")
+        store("owned", "owner")
+        store("bystander")
+        for name in "owner", "owned", "bystander":
+            control("del", f"/registry/configmaps/shop/{name}")
+
+        undo = ["kube", "undo", "--revision=5", "-n", "shop", "--dry-run"]
+        self.assertIn("2 objects would be recovered", control(*undo, "configmap/owner"))
+        self.assertIn("3 objects would be recovered", control(*undo))
 
 
 if __name__ == "__main__":
