@@ -312,8 +312,8 @@ let package = Package(
     module(
       "ObjectTools/ObjectRecovery",
       [
-        "APIMachinery", "Dependencies", "Documents", "FieldManager", "Kinds", "StoredObjects",
-        "ObjectPrinting", "Primitives", "Registry", "Serialization",
+        "APIMachinery", "Controllers", "Dependencies", "Documents", "FieldManager", "Kinds",
+        "StoredObjects", "ObjectPrinting", "Primitives", "Registry", "Serialization",
       ]),
     module(
       "ObjectTools/TakeoverPreflight",

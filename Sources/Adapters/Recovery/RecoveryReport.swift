@@ -33,6 +33,10 @@ package struct RecoveryReport: Sendable {
     package let reason: ByteString
     package let difference: ByteString
     package let deletedBy: ChangeAuthor?
+    /// For an undo: the users or tools whose writes are reversed.
+    package let authors: [ByteString]
+    /// Whether the write ends a termination.
+    package let cancelsDeletion: Bool
 
     package var changesStore: Bool { [.create, .overwrite, .delete].contains(action) }
   }
@@ -74,7 +78,9 @@ extension RecoveryReport {
       Object(
         title: $0.string("name"), namespace: $0["namespace"]?.string,
         action: Action(rawValue: $0.string("action")) ?? .conflict, reason: $0.string("reason"),
-        difference: $0.string("diff"), deletedBy: ChangeAuthor($0["deletedBy"]))
+        difference: $0.string("diff"), deletedBy: ChangeAuthor($0["deletedBy"]),
+        authors: $0.list("authors").compactMap(\.string),
+        cancelsDeletion: $0["cancelsDeletion"] == true)
     }
     self.init(
       source: response.string("source"), objects: objects, omissions: texts("omissions"),
@@ -97,6 +103,8 @@ extension RecoveryReport {
         "action": .string($0.action.rawValue), "diff": .string($0.difference),
         "name": .string($0.title), "reason": .string($0.reason),
       ]).with("namespace", $0.namespace.map(Value.string)).with("deletedBy", $0.deletedBy?.value)
+        .with("authors", $0.authors.isEmpty ? nil : texts($0.authors))
+        .with("cancelsDeletion", $0.cancelsDeletion ? true : nil)
     }
     let around = surroundings.map {
       Value.object(["objects": .string($0.objects), "period": $0.period.value])
@@ -133,10 +141,12 @@ extension RecoveryReport.Object {
       case .keep: (.keep, "")
       case .conflict(let conflict): (.conflict, conflict.message(isUndo: isUndo))
       }
-    let hasDifference = action == .overwrite || showsContents && (!isUndo || step.changesStore)
+    let isEdit = action == .overwrite && !step.isCancellation
+    let hasDifference = isEdit || showsContents && (!isUndo || step.changesStore)
     self.init(
       title: step.title, namespace: step.namespace, action: action, reason: reason,
-      difference: hasDifference ? step.difference : "", deletedBy: step.deletedBy)
+      difference: hasDifference ? step.difference : "", deletedBy: step.deletedBy,
+      authors: step.authors, cancelsDeletion: step.isCancellation)
   }
 }
 

@@ -18,7 +18,7 @@ package struct RecoveryRequest: Sendable {
   package var overwrites = false
   /// Whether to write even if the garbage collector may then delete these objects, or others.
   package var isForced = false
-  /// The harms that flags name. `isForced` and an undo's `deletesVolumes` allow further ones.
+  /// The harms that flags name. `isForced` allows a further one.
   package var allowed: Set<Harm> = []
   /// Whether the report has the contents of the objects that are created.
   package var showsContents = false
@@ -72,7 +72,6 @@ package struct RecoveryRequest: Sendable {
 
   var allowedHarms: Set<Harm> {
     allowed.union(isForced ? [.deletedDependents] : [])
-      .union(undo?.deletesVolumes == true ? [.erasedVolume] : [])
   }
 
   func search(in table: ResourceTable) throws -> RecoverySearch {

@@ -37,6 +37,10 @@ extension StoreRecovery {
     let served = try await store.table()
     let (log, selection) = try await read(undo, in: period, served: served)
     var search = UndoSearch(selection, in: log, served: served)
+    if search.releaseNamespaces.count > 1 {
+      let namespaces = search.releaseNamespaces.joined(separator: ", ")
+      throw SourceFailure("several namespaces have that release: \(namespaces). Choose one with -n")
+    }
     await search.addVersions(from: period.history, root: keys.prefix.root)
 
     var findings = period.findings
@@ -57,6 +61,7 @@ extension StoreRecovery {
     }
 
     var goal = search.goal
+    try await goal.addReplacements(in: store)
     if let gap = period.gap {
       goal.noteGap(ByteString(gap))
     }

@@ -23,6 +23,8 @@ package struct StoreRecovery {
     package let report: RecoveryReport
     fileprivate let goal: RecoveryGoal
     fileprivate let findings: Findings
+    /// The store's revision before the search.
+    fileprivate let revision: Revision?
   }
 
   /// The name of what was searched and, for a backup target, the newest state that objects came from.
@@ -36,7 +38,6 @@ package struct StoreRecovery {
 
   /// Why nothing may be written.
   private enum Refusal: Equatable {
-    case controllerManager
     case budget(ByteString)
     /// The harms that the losses need allowed.
     case losses(Set<Harm>)
@@ -45,7 +46,6 @@ package struct StoreRecovery {
 
     var message: ByteString {
       switch self {
-      case .controllerManager: ByteString(ControllerManagerCheck.advice)
       case .budget(let reason): "nothing was written: \(reason)"
       case .losses(let harms):
         "nothing was written, because other objects could be deleted: save or detach them, and add "
@@ -69,9 +69,6 @@ package struct StoreRecovery {
   /// Whether the members are known to have the key of a value that `keys` cannot decrypt.
   package var membersDecrypt: (StoredRecord) -> Bool = { _ in false }
 
-  /// How long controllers get to react before the written objects are read again.
-  private static let settleTime = Duration.seconds(2)
-
   /// - Parameter history: that of `store`, with the values as they are stored.
   package init(
     _ request: RecoveryRequest, in store: any WritableObjectStore, history: any RecordHistory,
@@ -83,6 +80,7 @@ package struct StoreRecovery {
 
   /// Finds the objects, and compares them with the store.
   package func prepare(from origin: Origin) async throws -> Preparation {
+    let revision = await cluster.revision()
     var (goal, findings) =
       if let undo = request.undo {
         try await findWrites(undo, in: origin)
@@ -90,7 +88,9 @@ package struct StoreRecovery {
         try await findObjects(in: origin)
       }
     goal.overwrites = request.overwrites
-    return try await prepare(goal, findings, expecting: request.expectedPlan)
+    goal.allowed = request.allowedHarms
+    goal.isForced = request.isForced
+    return try await prepare(goal, findings, after: revision, expecting: request.expectedPlan)
   }
 
   /// Compares the same objects with the store again. Their history may be compacted by now.
@@ -106,30 +106,27 @@ package struct StoreRecovery {
 
     var goal = earlier.goal
     goal.addKinds(of: table)
-    return try await prepare(goal, earlier.findings, expecting: earlier.report.digest)
+    return try await prepare(
+      goal, earlier.findings, after: earlier.revision, expecting: earlier.report.digest)
   }
 
-  private func prepare(_ goal: RecoveryGoal, _ findings: Findings, expecting expected: ByteString?)
-    async throws -> Preparation
-  {
-    var goal = goal
-    goal.allowed = request.allowedHarms
+  private func plan(towards goal: RecoveryGoal) async throws -> RecoveryPlan {
     let live = try await LiveState(for: goal, in: store, history, membersDecrypt: membersDecrypt)
-    let plan = RecoveryPlan(from: live, to: goal)
+    return RecoveryPlan(from: live, to: goal)
+  }
 
+  private func prepare(
+    _ goal: RecoveryGoal, _ findings: Findings, after revision: Revision?,
+    expecting expected: ByteString?
+  ) async throws -> Preparation {
+    let plan = try await plan(towards: goal)
     var warnings = findings.warnings
     if !plan.losses.isEmpty {
       let losses = plan.losses.joined(separator: ", ")
       warnings.append("warning: replacing a live object could delete \(losses)")
     }
 
-    let manager = ControllerManagerCheck(store: store, history: history)
-    var refusal = request.isForced ? nil : try await obstacle(to: plan, manager)
-    if !request.isForced, refusal != .controllerManager,
-      try await manager.remembersDeletion(of: plan.ownership.unknown, orOf: [])
-    {
-      warnings.append(ControllerManagerCheck.warning)
-    }
+    var refusal = request.isForced ? nil : await plan.budgetRefusal(in: store).map(Refusal.budget)
     if refusal == nil {
       refusal = try await harm(of: plan)
     }
@@ -143,18 +140,8 @@ package struct StoreRecovery {
       refusal: refusal?.message, digest: plan.digest, surroundings: findings.surroundings,
       period: findings.period)
     report.describe(plan, showsContents: request.showsContents)
-    return Preparation(plan: plan, report: report, goal: goal, findings: findings)
-  }
-
-  /// It precedes the harms, because `--force` skips these checks too.
-  private func obstacle(to plan: RecoveryPlan, _ manager: ControllerManagerCheck) async throws
-    -> Refusal?
-  {
-    if try await manager.remembersDeletion(of: plan.ownership.revived, orOf: plan.ownership.owners)
-    {
-      return .controllerManager
-    }
-    return await plan.budgetRefusal(in: store).map(Refusal.budget)
+    return Preparation(
+      plan: plan, report: report, goal: goal, findings: findings, revision: revision)
   }
 
   private func harm(of plan: RecoveryPlan) async throws -> Refusal? {
@@ -166,15 +153,35 @@ package struct StoreRecovery {
 
   /// Writes the objects, checks that they stay, and returns the outcome for each.
   /// - Parameter preparation: afterwards its plan has the outcomes so far, also after an error.
-  package func execute(_ preparation: inout Preparation) async throws -> RecoveryReport {
-    let stamp = RequestStamp(
-      seconds: LinuxClock().wallTime().seconds, random: .random(in: 0 ... .max))
-    try await preparation.plan.execute(in: store, at: stamp)
-    try await Task.sleep(for: Self.settleTime)
-    try await preparation.plan.confirm(in: store)
+  /// - Parameter admit: gets each plan that is made on the way, before that runs.
+  package func execute(
+    _ preparation: inout Preparation, admit: @escaping (RecoveryPlan) throws -> Void = { _ in }
+  ) async throws -> RecoveryReport {
+    var execution = RecoveryExecution(
+      of: preparation.plan, towards: preparation.goal, after: preparation.revision, in: cluster
+    ) { goal in
+      let plan = try await plan(towards: goal)
+      if try await harm(of: plan) != nil {
+        throw SourceFailure("the objects have changed since the preview")
+      }
+      try admit(plan)
+      return plan
+    }
+    do {
+      defer { preparation.plan = execution.outcome }
+      try await execution.run()
+    }
 
     var report = preparation.report
     report.describe(preparation.plan, showsContents: request.showsContents)
     return report
+  }
+
+  private var cluster: LiveCluster {
+    LiveCluster(store: store, history: history) {
+      RequestStamp(seconds: LinuxClock().wallTime().seconds, random: .random(in: 0 ... .max))
+    } pause: {
+      try await Task.sleep(for: $0)
+    }
   }
 }

@@ -14,8 +14,6 @@ package struct UndoRequest: Sendable {
   package var author: ByteString?
   package var namespace: ByteString?
   package var release: ByteString?
-  /// The form in which requests of earlier releases allow `Harm.erasedVolume`.
-  var deletesVolumes = false
 
   package init() {}
 
@@ -25,12 +23,11 @@ package struct UndoRequest: Sendable {
     author = body["author"]?.string
     namespace = body["namespace"]?.string
     release = body["release"]?.string
-    deletesVolumes = body["deleteVolumes"] == true
     try body.checkFields(against: value.with("until", body["until"]?.string.map(Value.string)))
   }
 
   var value: Value {
-    Value.object(["deleteVolumes": .bool(deletesVolumes)])
+    Value.emptyObject
       .with("until", until.map { .string($0.parameter) })
       .with("author", author.map(Value.string))
       .with("namespace", namespace.map(Value.string))

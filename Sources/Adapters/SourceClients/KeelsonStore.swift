@@ -111,6 +111,10 @@ package struct KeelsonStore: WritableObjectStore {
     return probe.conditions.count
   }
 
+  package func grantLease(seconds: Int64) async -> LeaseID? {
+    try? await client.grantLease(seconds: seconds).lease
+  }
+
   package func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure) {
     _ = try await writing.encrypted(value, at: key)
     if mayHaveRetiredKeys { try await writing.checkWritingKeyIsInUse(at: key) }
@@ -138,8 +142,9 @@ package struct KeelsonStore: WritableObjectStore {
     }
     for (key, value) in changes.writes {
       if let value {
-        transaction.success.append(
-          .put(PutRequest(stored(key), try await writing.encrypted(value, at: key))))
+        var put = PutRequest(stored(key), try await writing.encrypted(value, at: key))
+        put.lease = changes.lease
+        transaction.success.append(.put(put))
       } else {
         transaction.success.append(.delete(DeleteRequest(.key(stored(key)))))
       }

@@ -38,12 +38,15 @@ struct NamespaceController: ObjectController {
       let name = ResourceType.namespaces.identity(ofKey: key)?.name, !name.isEmpty,
       let metadata = ObjectMetadata(record.value),
       let namespace = try? record.object(.namespaces, in: "v1"),
-      namespace.metadata[\.deletionTimestamp] != nil,
-      Namespace(namespace).spec.finalizers.contains(Self.finalizer)
-    else {
-      removals[key] = nil
-      barrier.update(key, nil)
-      return
+      namespace.metadata[\.deletionTimestamp] != nil
+    else { return forget(key) }
+    guard Namespace(namespace).spec.finalizers.contains(Self.finalizer) else {
+      // As with kube-controller-manager, this tells a recovery that no further object is deleted.
+      if Namespace(namespace).status.phase == .active {
+        let confirmed = Namespace(namespace).changed { $0.status.phase = .terminating }
+        pass.replace("status", .namespaces, confirmed.raw)
+      }
+      return forget(key)
     }
     // A CRD that has not been observed yet could have objects in the namespace.
     guard barrier.admits(record, metadata, &pass) else { return }
@@ -59,6 +62,11 @@ struct NamespaceController: ObjectController {
     }
     if sweep != ExtensionSweep() { pass.requeue(after: 1) }
     if let sweep { finish(namespace, removal, sweep, &pass) }
+  }
+
+  private mutating func forget(_ key: Bytes) {
+    removals[key] = nil
+    barrier.update(key, nil)
   }
 
   /// Reports the remaining content in the namespace's conditions, or finalizes the namespace if it is empty.

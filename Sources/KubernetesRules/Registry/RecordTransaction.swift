@@ -11,6 +11,8 @@ public struct RecordTransaction: Sendable {
   public var isBatch = false
   /// Whether it must pass even if a budget or the store is full, as a deletion or a revocation must.
   public var isEssential = false
+  /// The store's lease with whose end the written keys are deleted.
+  public var lease = LeaseID.none
 
   public init() { (conditions, writes) = ([], []) }
 

@@ -13,9 +13,9 @@ package enum ClientName {
   /// The tools that write what a person has declared. An API server uses the last two names for
   /// writes whose manager it does not know.
   private static let deployTools: Set<ByteString> = [
-    "argocd-application-controller", "argocd-controller", "helm", "helm-controller", "kapp",
-    "keelsonctl", "kustomize-controller", "pulumi-resource-kubernetes", "terraform",
-    "before-first-apply", "unknown",
+    "argocd-application-controller", "argocd-controller", "clusterctl", "flux", "helm",
+    "helm-controller", "istioctl", "kapp", "keelsonctl", "kubeadm", "kustomize-controller",
+    "pulumi-resource-kubernetes", "terraform", "before-first-apply", "unknown",
   ]
 
   /// The names that HTTP and Kubernetes libraries give a program which does not name itself.
@@ -60,8 +60,9 @@ package enum ClientName {
   }
 
   /// Whether an author is no program of the cluster. A pipeline with a user's certificate counts too.
-  static func isHuman(_ author: ChangeAuthor) -> Bool {
-    isInteractive(manager: author.manager) || !author.user.hasPrefix("system:")
+  package static func isHuman(_ author: ChangeAuthor) -> Bool {
+    guard !author.isEtcdClient, !isControlPlane(author) else { return false }
+    return isInteractive(manager: author.manager) || !author.user.hasPrefix("system:")
   }
 }
 

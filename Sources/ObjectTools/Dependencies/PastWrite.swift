@@ -5,7 +5,7 @@ package import KeelsonPrimitives
 /// One write to an object, and whether it is the work of a controller (ADR 39).
 ///
 /// Behind a kube-apiserver and in a mirror, no write has the name of its user. The object's
-/// `managedFields` and its owners then decide. In doubt, a write counts as a person's.
+/// `managedFields` and its owners then decide. A write counts as a person's only on such evidence.
 package struct PastWrite: Sendable {
   package enum Kind: Sendable {
     /// Also the write that puts another object in the place of one, or that ends its termination.
@@ -21,9 +21,24 @@ package struct PastWrite: Sendable {
   package enum Writer: Comparable, Sendable {
     /// A person, or a tool of theirs such as Helm or Flux.
     case person
-    /// It is what a controller would do, but a person can leave the same traces.
-    case presumedController
+    /// Nothing tells, and no controller brings back what the write has deleted.
+    case unknown
+    /// An operator or another program. A person's script can leave the same traces.
+    case program
+    /// The control plane, or routine such as a status.
     case controller
+
+    /// - Parameter entry: one of `managedFields`.
+    init(ofEntry entry: Value) {
+      let manager = entry.string("manager", or: "unknown")
+      // A deploy tool writes the status of its own objects, and scales like an autoscaler.
+      let isDeclared = entry["subresource"] == nil && ClientName.isDeployTool(manager: manager)
+      if isDeclared || ClientName.isInteractive(manager: manager) {
+        self = .person
+      } else {
+        self = ClientName.isControlPlane(manager: manager) ? .controller : .program
+      }
+    }
   }
 
   package let type: ResourceType
@@ -54,7 +69,7 @@ package struct PastWrite: Sendable {
     return Self.content(of: old) == Self.content(of: new)
   }
 
-  package var isControllerWork: Bool { writer != .person }
+  package var isControllerWork: Bool { writer >= .program }
 
   package var writer: Writer {
     guard let object = new ?? old, !type.isEvent, !type.isA(.leases) else { return .controller }
@@ -62,14 +77,19 @@ package struct PastWrite: Sendable {
       if ClientName.isControlPlane(author) { return .controller }
       if ClientName.isHuman(author) { return isSideEffect ? .controller : .person }
     }
+    if kind == .finalization || changesOnlyStatus { return .controller }
+    if let author { return writer(withServiceAccount: author) }
 
     switch kind {
-    case .finalization: return .controller
-    case .modification: return writer(ofChangeTo: object)
-    // No controller brings these back, so their loss must not pass for routine.
-    case .deletion where holdsDataOrIdentity(object): return .person
-    case .creation, .deletion: return isMadeByController(object) ? .controller : .person
+    case .creation: return maker(of: object)
+    case .deletion: return writer(ofDeletionOf: object)
+    case .modification, .finalization: return writer(ofChangeTo: object)
     }
+  }
+
+  /// The field managers of people's tools whose entries a write has renewed.
+  package var tools: [ByteString] {
+    renewedEntries.filter { Writer(ofEntry: $0) == .person }.map { $0.string("manager") }
   }
 
   /// Returns an object without its status, and without the metadata that changes with each write.
@@ -79,13 +99,6 @@ package struct PastWrite: Sendable {
       metadata["managedFields"] = nil
       metadata["resourceVersion"] = nil
     }
-  }
-
-  /// Whether an entry of `managedFields` is that of the control plane, or of a program that writes
-  /// the status or the scale.
-  package static func isOfController(_ entry: Value) -> Bool {
-    ClientName.isControlPlane(manager: entry.string("manager"))
-      || !entry.string("subresource").isEmpty && !isInteractive(entry)
   }
 
   private static func isInteractive(_ entry: Value) -> Bool {
@@ -104,17 +117,24 @@ package struct PastWrite: Sendable {
       || type.isA(.resourceQuotas) && changesOnlyStatus
   }
 
+  private func writer(withServiceAccount author: ChangeAuthor) -> Writer {
+    if isSideEffect || changesOnlyLifetime { return .controller }
+    let isDeployed = author.manager != "unknown" && ClientName.isDeployTool(manager: author.manager)
+    return isDeployed ? .person : .program
+  }
+
   private func writer(ofChangeTo object: Value) -> Writer {
-    guard let old, !changesOnlyStatus else { return .controller }
+    guard let old else { return .controller }
+    if changesOnlyLifetime, !renewedEntries.contains(where: Self.isInteractive) {
+      return .controller
+    }
     let byFields = Self.writer(
       from: Self.content(of: old), to: Self.content(of: object), FieldOwners(of: old),
       FieldOwners(of: object))
     if byFields != .person { return byFields }
 
-    if renewedEntries.contains(where: Self.isInteractive) { return .person }
-    if changesOnlyLifetime { return .controller }
     let isOperated = hasController(object) && !changedEntries.contains(where: Self.isInteractive)
-    return isOperated ? .presumedController : .person
+    return isOperated ? .program : .person
   }
 
   /// Judges by the owners of the changed fields. Unlike the times in `managedFields`, that also holds
@@ -124,14 +144,16 @@ package struct PastWrite: Sendable {
   ) -> Writer {
     if old == new { return .controller }
     let owners = new == nil ? before : after
-    let names = Set([old, new].flatMap { $0?.object?.members.map(\.name) ?? [] })
-    if names.isEmpty || owners.haveWholeValue {
-      // Anyone can remove a field, and leaves no trace of it.
-      return new == nil && owners.writer == .controller ? .presumedController : owners.writer
-    }
+    let members = [old, new].flatMap { $0?.object?.members.map { "f:" + $0.name } ?? [] }
+    let steps = owners.haveWholeValue ? [] : members + before.elementSteps + after.elementSteps
 
-    let writers = names.map { writer(from: old?[$0], to: new?[$0], before[$0], after[$0]) }
-    return writers.min() ?? .person
+    let writers = Set(steps).compactMap { step -> Writer? in
+      let former = FieldOwners.child(of: old, at: step)
+      let latter = FieldOwners.child(of: new, at: step)
+      return former == latter ? nil : writer(from: former, to: latter, before[step], after[step])
+    }
+    // Any client can remove a field, and leaves no trace of it.
+    return writers.min() ?? (new == nil ? min(owners.writer, .program) : owners.writer)
   }
 
   /// Whether only finalizers and owner references change.
@@ -162,7 +184,7 @@ package struct PastWrite: Sendable {
     object.list("metadata", "ownerReferences").contains { $0["controller"] == true }
   }
 
-  private func isMadeByController(_ object: Value) -> Bool {
+  private func maker(of object: Value) -> Writer {
     let creators = object.list("metadata", "managedFields").filter { $0["subresource"] == nil }
     let isProvisioned =
       object[path: "metadata", "annotations", "pv.kubernetes.io/provisioned-by"] != nil
@@ -170,18 +192,27 @@ package struct PastWrite: Sendable {
     let isKeelsons =
       object[path: "metadata", "annotations", "keelson.dev/manifest"] != nil
       || type.group == "keelson.dev" && creators.isEmpty
-    return isKeelsons || hasController(object) || RuntimeState.isAutomatic(object, type)
-      || type.isVolume && isProvisioned
-      || !creators.isEmpty && creators.allSatisfy(Self.isOfController)
+    if isKeelsons || RuntimeState.isAutomatic(object, type) || type.isVolume && isProvisioned {
+      return .controller
+    }
+
+    // Only a client of the etcd API writes an object without managers.
+    let creator = creators.map(Writer.init(ofEntry:)).min() ?? .person
+    return hasController(object) ? max(creator, .program) : creator
   }
 
-  private func holdsDataOrIdentity(_ object: Value) -> Bool {
+  /// A deletion leaves no field manager, so it is taken to be the work of the object's maker.
+  private func writer(ofDeletionOf object: Value) -> Writer {
     // The reclaim policy of a volume acts by itself once the claim has gone.
-    if type.isVolume {
-      return object.string("status", "phase") != "Released"
-        || object.string("spec", "persistentVolumeReclaimPolicy") == "Retain"
-    }
-    let others: [ResourceType] = [.secrets, .configMaps, .serviceAccounts, .services]
-    return type.holdsData || others.contains(where: type.isA)
+    let isReclaimed =
+      type.isVolume && object.string("status", "phase") == "Released"
+      && object.string("spec", "persistentVolumeReclaimPolicy") != "Retain"
+    if type.holdsData, !isReclaimed { return .person }
+
+    let identities: [ResourceType] = [
+      .secrets, .configMaps, .serviceAccounts, .services, .nodes, .roles, .roleBindings,
+      .clusterRoles, .clusterRoleBindings,
+    ]
+    return min(maker(of: object), identities.contains(where: type.isA) ? .unknown : .controller)
   }
 }

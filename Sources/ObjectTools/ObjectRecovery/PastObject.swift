@@ -1,6 +1,8 @@
 package import KeelsonAPIMachinery
+internal import KeelsonControllers
 internal import KeelsonDependencies
 internal import KeelsonDocuments
+internal import KeelsonKinds
 internal import KeelsonPrimitives
 package import KeelsonSerialization
 
@@ -37,6 +39,52 @@ package struct PastObject: Sendable {
     return ResourceType.customResourceDefinitions.key(namespace: nil, name: type.qualifiedName)
   }
 
+  /// The keys of its owners, its containers and its companion.
+  func parentKeys(_ table: ResourceTable) -> [Bytes] {
+    DependencyNode(record, table)?.dependencies.compactMap(\.key) ?? []
+  }
+
+  /// The key of the ServiceAccount as which a Pod or a workload runs.
+  var accountKey: Bytes? {
+    guard !type.isCustom, let pod = record.object.flatMap(PodTemplates.pod(in:))?.pod else {
+      return nil
+    }
+    let name = pod.string("spec", "serviceAccountName")
+    return ResourceType.serviceAccounts.key(
+      namespace: namespace, name: name.isEmpty ? "default" : name)
+  }
+
+  /// The finalizers of operators. Those of Kubernetes clean nothing up outside the store.
+  var operatorFinalizers: [ByteString] {
+    (metadata?.finalizers ?? []).filter { name in
+      let domain = name.prefix { $0 != "/" }
+      let isBuiltIn =
+        domain == "kubernetes.io" || domain == "batch.kubernetes.io"
+        || [CRDFinalizer.finalizer, "orphan", "foregroundDeletion"].contains(name)
+      return !isBuiltIn
+    }
+  }
+
+  /// Whether controllers create it again if it is needed, so that an undo neither brings it back nor
+  /// deletes it.
+  var isLeftToControllers: Bool {
+    // A new ServiceAccount would have another UID, and its tokens would be invalid.
+    guard !type.isA(.serviceAccounts), let object = record.object else { return false }
+    if RuntimeState.isAutomatic(object, type) { return true }
+    // Without this policy, Kubernetes erases the held volumes.
+    if type.group == ResourceType.validatingAdmissionPolicies.group, name == VolumeHoldPolicy.name {
+      return true
+    }
+    // These only show what the backup jobs have done.
+    let records: [ByteString] = ["backups.keelson.dev", "restoredrills.keelson.dev"]
+    if records.contains(type.qualifiedName) { return true }
+
+    // A Job would run again. A claim that a pod owns is its scratch space.
+    let owners = metadata?.owners ?? []
+    let isOfPods = owners.allSatisfy { $0.kind == ResourceType.pods.kind }
+    return !owners.isEmpty && (type.isDerived || type.qualifiedName == "jobs.batch" || isOfPods)
+  }
+
   /// The key of a volume's claim.
   var claimKey: Bytes? { type.isVolume ? Volume(record)?.claimKey : nil }
 
@@ -53,6 +101,9 @@ extension StoredRecord {
   var object: Value? { StoredValue(value).object }
   var uid: ByteString? { ObjectMetadata(value)?.uid }
   var isTerminating: Bool { ObjectMetadata(value)?.isDeleted == true }
+
+  /// Whether it can be encoded again without losing a field of a later Kubernetes.
+  var isWhollyKnown: Bool { StoredValue(value).issues.isEmpty }
 
   /// The `creationTimestamp`, whose text sorts by time.
   var creation: ByteString? { object?[path: "metadata", "creationTimestamp"]?.string }

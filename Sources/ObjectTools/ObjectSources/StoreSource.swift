@@ -111,7 +111,8 @@ package final class StoreSource: ObjectSource {
       guard let type = table.type(ofKey: record.key),
         let identity = type.identity(ofKey: record.key),
         query.namespace == nil || query.namespace == identity.namespace,
-        query.type != nil || !ObjectChange.isRoutine(type)
+        query.type != nil || !ObjectChange.isRoutine(type),
+        !record.key.starts(with: RuntimeState.probePrefix)
       else { return }
 
       // The compacted versions are the whole store, which is too much to hold for a mere hint.

@@ -21,6 +21,10 @@ package enum Harm: ByteString, CaseIterable, Sendable {
   case prunedSet = "prune-most"
   /// Hooks are written together with the objects that should wait for them.
   case unorderedHooks = "hooks-as-objects"
+  /// A ServiceAccount or a token returns whose deletion may have been meant to revoke it.
+  case revivedCredential = "restore-credentials"
+  /// An object returns into another Namespace of the same name, which may be another tenant's.
+  case otherNamespace = "into-new-namespace"
 
   package static let annotation: ByteString = "keelson.dev/allow"
 

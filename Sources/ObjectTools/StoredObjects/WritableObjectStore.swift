@@ -23,6 +23,9 @@ public protocol WritableObjectStore: ObjectStore {
   /// Like `commit`, but returns nil if a budget, throttling or a full store refuses the transaction.
   func commit(ifSpace transaction: RecordTransaction) async throws(StoreFailure) -> WriteOutcome?
 
+  /// Grants a lease for `RecordTransaction.lease`. Returns nil if the store grants none.
+  func grantLease(seconds: Int64) async -> LeaseID?
+
   /// Throws if a commit would refuse this value, so that a plan fails as the write would.
   func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure)
 
@@ -47,6 +50,8 @@ extension WritableObjectStore {
   }
 
   public func deniesReading(_ key: Bytes) async -> Bool { false }
+
+  public func grantLease(seconds: Int64) async -> LeaseID? { nil }
 
   public func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure) {}
 

@@ -24,7 +24,8 @@ struct KubernetesStructureTests {
     "EventRateLimit": "none: a type of limit is named after a kind",
     "NodeTokenRules": "`boundObjectRef.kind`", "TokenRequest": "`boundObjectRef.kind`",
     "Webhook": "the configuration's own `kind`", "ObjectDifference": "the manifest's own `kind`",
-    "ReleaseHook": "the manifest's own `kind`",
+    "ReleaseHook": "the manifest's own `kind`", "Autoscalers": "the object's own `kind`",
+    "OperatorReach": "the kinds of subjects and of `roleRef`",
     "TargetRelease+Additions": "none: it is a generated table of kinds",
   ]
 

@@ -121,7 +121,7 @@ struct HarmTests {
       try await target.apply(base + manifest("Secret", "s"), query)
       let owner = "ownerReferences: [{apiVersion: v1, kind: Secret, name: gone, uid: old}]"
       return base + manifest("Secret", "s, \(owner), \(metadata)")
-    case .deletedContents, .unorderedHooks:
+    case .deletedContents, .unorderedHooks, .revivedCredential, .otherNamespace:
       Issue.record("it has a test of its own")
       return base
     }

@@ -27,6 +27,8 @@ package struct LiveState: Sendable {
   var crdNames: [CRDName: ByteString] = [:]
   /// It is read only if a Service is written.
   var allocator: ServiceAllocator?
+  /// The terminating objects whose finalizers could run, by the key of the step that would let them.
+  var finalizable: [Bytes: [PastObject]] = [:]
   /// Those of the goal's undecided objects that still exist.
   var survivors: Set<Bytes> = []
   /// The number of operations that a transaction may have.
@@ -58,6 +60,10 @@ extension LiveState {
     }
     if written.contains(where: { $0.type.isA(.services) }) {
       allocator = try await store.allocator()
+    }
+    if !goal.isForced {
+      finalizable = try await OperatorReach.terminatingObjects(
+        inReachOf: steps, goal.pastTable, in: store)
     }
     if let first = steps.first(where: \.changesStore) {
       operationsMax = try await store.transactionOperations(upTo: operationsMax, probing: first.key)

@@ -17,7 +17,11 @@ extension Outcome {
     notices += written.filter(\.type.isVolume).flatMap(notices(aboutVolume:))
     notices += steps.compactMap(notice(aboutClaim:))
     notices += steps.compactMap(pendingDeletion)
-    notices += Set(written.compactMap(reusedNamespace)).sorted().map { .reusedNamespace($0) }
+    notices += steps.compactMap(overruledFields)
+    let finalized = written.filter { $0.returns && !$0.object.operatorFinalizers.isEmpty }
+    if !finalized.isEmpty {
+      notices.append(.finalizersMayHaveRun(finalized.map(\.object.fullTitle)))
+    }
     notices += written.compactMap(ownerOfUnknownKind)
     if written.contains(where: \.type.isEvent) {
       notices.append(.eventsDoNotExpire)
@@ -56,11 +60,9 @@ extension Outcome {
     return .omission(.pendingDeletion(step.object.fullTitle, origin: origin))
   }
 
-  private func reusedNamespace(of step: RecoveryStep) -> ByteString? {
-    guard let own = step.object.namespaceUID,
-      let current = step.object.namespaceKey.flatMap({ records[$0]?.uid })
-    else { return nil }
-    return current == own ? nil : step.namespace
+  private func overruledFields(of step: RecoveryStep) -> RecoveryNotice? {
+    guard let fields = step.reversal?.overruledFields, !fields.isEmpty else { return nil }
+    return .overruledFields(fields, of: step.object.fullTitle)
   }
 
   private func ownerOfUnknownKind(of step: RecoveryStep) -> RecoveryNotice? {

@@ -47,15 +47,17 @@ struct Outcome {
     var found: [Int: RecoveryConflict] = [:]
     for (index, step) in steps.enumerated() where step.isWritten {
       found[index] =
-        versionConflict(of: step) ?? reusedNamespaceConflict(of: step)
-        ?? containerConflict(of: step) ?? lifetimeConflict(of: step)
+        versionConflict(of: step) ?? containerConflict(of: step)
+        ?? reusedNamespaceConflict(of: step) ?? lifetimeConflict(of: step)
+        ?? updateConflict(of: step)
     }
+    found.merge(credentialConflicts()) { first, _ in first }
 
     // Names and addresses go only to the steps that nothing else rejects.
     let candidates = steps.indices.filter { steps[$0].isWritten && found[$0] == nil }
     found.merge(crdNameConflicts(among: candidates)) { first, _ in first }
     found.merge(allocationConflicts(among: candidates)) { first, _ in first }
-    if found.isEmpty { return lossConflicts() }
+    if found.isEmpty { return lossConflicts().merging(operatorConflicts()) { first, _ in first } }
 
     let roots = found.keys.compactMap { after.graph.nodes[steps[$0].key] }
     let undecided = after.graph.descendants(of: roots) { _, _ in true }
@@ -68,33 +70,39 @@ struct Outcome {
   private func containerConflict(of step: RecoveryStep) -> RecoveryConflict? {
     if let key = step.object.namespaceKey {
       guard let namespace = records[key] else { return .namespaceIsGone(step.namespace ?? "") }
-      if namespace.isTerminating { return .namespaceIsTerminating }
+      if namespace.isTerminating { return .namespaceIsTerminating(step.namespace ?? "") }
     }
 
     guard let key = step.object.crdKey else { return nil }
-    if step.type.isTerminating || state.records[key]?.isTerminating == true {
-      return .crdIsTerminating
-    }
+    if records[key]?.isTerminating ?? step.type.isTerminating { return .crdIsTerminating }
     // The kinds of the goal include those of the CRDs that it brings back.
     let isDefined = self.step(at: key) == nil && goal.table.type(ofKey: step.key) != nil
     return records[key] == nil && !isDefined ? .crdIsGone : nil
   }
 
-  /// Keeps two Namespaces of one name apart. They may belong to different teams.
+  /// Keeps two Namespaces of one name apart. They may belong to different tenants.
   private func reusedNamespaceConflict(of step: RecoveryStep) -> RecoveryConflict? {
-    guard !step.object.isNamed, let key = step.object.namespaceKey else { return nil }
-    let own = step.object.namespaceUID
-
-    if let own, let namespace = self.step(at: key) {
-      let remaining = namespace.isWritten ? nil : namespace.live?.uid
-      if own != namespace.object.metadata?.uid, own != remaining { return .belongsToOtherNamespace }
+    guard step.isRevived, !goal.allowed.contains(.otherNamespace),
+      let namespace = step.object.namespaceKey.flatMap({ records[$0] })
+    else { return nil }
+    if namespace.isEncrypted {
+      let isOld = namespace.modRevision <= step.revision
+      return isOld ? nil : .namespaceIsEncrypted
+    }
+    if let own = step.object.namespaceUID {
+      return own == namespace.uid ? nil : .belongsToOtherNamespace
     }
 
-    guard step.type.isA(.roleBindings), !goal.overwrites, let namespace = records[key] else {
-      return nil
-    }
-    if namespace.isEncrypted, namespace.modRevision > step.revision { return .namespaceIsEncrypted }
-    return own == nil || own == namespace.uid ? nil : .grantsInOtherNamespace
+    // No object is older than its own namespace.
+    guard namespace.modRevision > step.revision, let created = step.object.record.creation,
+      let opened = namespace.creation
+    else { return nil }
+    return opened > created ? .belongsToOtherNamespace : nil
+  }
+
+  private func updateConflict(of step: RecoveryStep) -> RecoveryConflict? {
+    // The schema that is served now says nothing about an object whose CRD goes back too.
+    self.step(at: step.object.crdKey)?.isWritten == true ? nil : step.invalidity(in: goal.table)
   }
 
   /// Returns why writing an object would only get it deleted.

@@ -1,15 +1,18 @@
 package import KeelsonPrimitives
+internal import KeelsonStoredObjects
 
 /// Why an object is left as it is.
 package enum RecoveryConflict: Hashable, Sendable {
   // The live object.
   case hasChanged
   case isTerminating
-  /// Its controller has deletions in flight, which would hit the recovered contents.
+  /// Another Namespace or CRD of its name is being emptied.
   case isEmptying
   case nameIsTaken
   /// A write outside the selection has followed the selected ones.
   case changedAgain(by: ChangeAuthor?, isDeletion: Bool)
+  /// The same, in a field that a selected write has changed.
+  case changedField(ByteString, by: ChangeAuthor?)
   case holdsData
   case scalesClaimsAway
 
@@ -17,14 +20,16 @@ package enum RecoveryConflict: Hashable, Sendable {
   case undecodableVolume
   case undecodable
   case unknownFields(Revision)
+  case turnsStatusBack
+  case forbiddenUpdate([ByteString])
+  case revivesCredential
   case unknownKey(ByteString)
   case refusedByStore(ByteString)
 
   // Its containers.
   case namespaceIsGone(ByteString)
-  case namespaceIsTerminating
+  case namespaceIsTerminating(ByteString)
   case belongsToOtherNamespace
-  case grantsInOtherNamespace
   case namespaceIsEncrypted
   case crdIsGone
   case crdIsTerminating
@@ -43,6 +48,7 @@ package enum RecoveryConflict: Hashable, Sendable {
   case followsPendingDeletion(of: ByteString)
   case takesAlong([ByteString], includesData: Bool)
   case allocationIsTaken(ByteString)
+  case finishesDeletion(of: [ByteString])
 
   // What others have done during the writes.
   case justCreated
@@ -56,17 +62,23 @@ package enum RecoveryConflict: Hashable, Sendable {
     func remedy(_ ofRecover: ByteString) -> ByteString {
       isUndo ? "widen the period or the selection to include its deletion" : ofRecover
     }
-    let byName: ByteString = isUndo ? "recover it by its name" : "name it to recover it"
+    func writer(_ author: ChangeAuthor?) -> ByteString {
+      author.map { ByteString($0.description) } ?? "a write outside the selection"
+    }
 
     switch self {
     case .hasChanged: return "it exists and has changed; --overwrite replaces it"
-    case .isTerminating: return "it is being deleted; --overwrite replaces it"
-    case .isEmptying: return "it is still being deleted; wait until it is gone"
+    case .isTerminating:
+      return "another object has its name, and is being deleted; --overwrite replaces it"
+    case .isEmptying:
+      return "another one has its name, and is being deleted. To save that one, recover it by its "
+        + "name; otherwise repeat the command when it is gone"
     case .nameIsTaken: return "another object has its name; --overwrite replaces it"
     case .changedAgain(let author, let isDeletion):
-      let writer = author.map { ByteString($0.description) } ?? "a write outside the selection"
       return
-        "\(writer) has \(isDeletion ? "deleted" : "changed") it since; --overwrite undoes that too"
+        "\(writer(author)) has \(isDeletion ? "deleted" : "changed") it since; --overwrite undoes that too"
+    case .changedField(let field, let author):
+      return "\(writer(author)) has changed \(field) since; --overwrite undoes that too"
     case .holdsData: return "the live object may hold data; --delete-volumes deletes it"
     case .scalesClaimsAway:
       return
@@ -79,7 +91,15 @@ package enum RecoveryConflict: Hashable, Sendable {
       return "it cannot be decoded, so its finalizers are unknown; delete it through the API server"
     case .unknownFields(let revision):
       return "it has fields that this release does not know, and would lose them; recover it with "
-        + "--revision \(revision) --overwrite, which writes it as it was"
+        + "--revision \(revision) --overwrite"
+    case .turnsStatusBack:
+      return
+        "it has fields that this release does not know, so it can only be written with its old "
+        + "status; --force allows that"
+    case .forbiddenUpdate(let errors): return "the API forbids that update: \(errors.listed)"
+    case .revivesCredential:
+      return "tokens that its deletion has revoked would be valid again; "
+        + "\(Harm.revivedCredential.flag) allows that"
     case .unknownKey(let key):
       return
         "it cannot be decrypted (\(key)); give an --encryption-provider-config that has its key"
@@ -87,15 +107,16 @@ package enum RecoveryConflict: Hashable, Sendable {
 
     case .namespaceIsGone(let name):
       return "its namespace is gone; " + remedy("recover namespace/\(name)")
-    case .namespaceIsTerminating: return "its namespace is being deleted"
-    case .belongsToOtherNamespace: return "it belonged to another namespace of that name; \(byName)"
-    case .grantsInOtherNamespace:
-      return "it would grant rights in another namespace of that name; \(byName)"
+    case .namespaceIsTerminating(let name):
+      return "its namespace is being deleted; recover namespace/\(name) cancels that"
+    case .belongsToOtherNamespace:
+      return "it belonged to another namespace of that name, and this one may be another tenant's; "
+        + "\(Harm.otherNamespace.flag) allows that"
     case .namespaceIsEncrypted:
       return
         "its encrypted namespace may be another one of that name; give --encryption-provider-config"
     case .crdIsGone: return "its CRD cannot be recovered"
-    case .crdIsTerminating: return "its CRD is being deleted"
+    case .crdIsTerminating: return "its CRD is being deleted; recover the CRD to cancel that"
     case .crdHasOtherShape: return "its CRD now has another kind or scope"
     case .crdLacksVersion(let version):
       return
@@ -118,6 +139,9 @@ package enum RecoveryConflict: Hashable, Sendable {
     case .takesAlong(let objects, let includesData):
       let flag: ByteString = includesData ? "--delete-volumes" : "--force"
       return "Kubernetes would also delete \(objects.listed); \(flag) allows that"
+    case .finishesDeletion(let objects):
+      return "as an operator, it could finish the deletion of \(objects.listed). Recover those "
+        + "first, or add --force"
 
     case .justCreated:
       return "another object with its name was just created; --overwrite replaces it"
@@ -125,7 +149,7 @@ package enum RecoveryConflict: Hashable, Sendable {
     case .contended(let attempts): return "others changed it \(attempts) times meanwhile; try again"
     case .deletedAfterwards:
       return
-        "it was written, and a controller has deleted it again; restart kube-controller-manager or its operator, and repeat the command"
+        "it was written, and a controller has deleted it again; stop that controller, and repeat the command"
     case .changedAfterwards:
       return "it was undone, and another client has changed it again; stop that client first"
     }

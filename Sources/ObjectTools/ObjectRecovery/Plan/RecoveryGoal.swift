@@ -12,6 +12,11 @@ package struct RecoveryGoal: Sendable {
     var object: PastObject
     /// For an undo: the writes since that state.
     var reversal: Reversal?
+    /// For an undo: the users or tools whose writes are reversed.
+    var authors: [ByteString] = []
+    /// Whether Kubernetes is known to have deleted it with another object.
+    var followsDeletion = false
+    /// For `recover`.
     var deletedBy: ChangeAuthor?
     /// If the object is the parent of an apply set: the versions that it had.
     var versions: PastVersions?
@@ -25,6 +30,8 @@ package struct RecoveryGoal: Sendable {
   /// Whether live objects are replaced even if others have changed them.
   package var overwrites = false
   package var allowed: Set<Harm> = []
+  /// Whether `--force` is given.
+  package var isForced = false
   var isUndo = false
   /// What the search has left out, or wants the user to know.
   package internal(set) var notices: [RecoveryNotice] = []
@@ -32,10 +39,6 @@ package struct RecoveryGoal: Sendable {
   var undecided: Set<Bytes> = []
   /// The CRDs that no longer exist, and without which some custom resources cannot be recovered.
   var lostCRDs: Set<ByteString> = []
-  /// Whether some objects are not from the moment before their deletion.
-  var hasEarlierStates = false
-  /// The UIDs of the objects that had dependents which are left to controllers.
-  var formerOwners: Set<ByteString> = []
   /// The objects that controllers have created in the period of an undo, and no person has changed.
   var controllerMade: Set<Bytes> = []
 

@@ -11,6 +11,8 @@ package enum RecoveryNotice: Hashable, Sendable {
     case deletionBeganEarlier(ByteString)
     case unmatchable([ByteString])
     case noSelectedWrite(ByteString)
+    case unprovenEviction(ByteString)
+    case deletionsGoOn
     case gap(ByteString)
 
     case volumeMayBeErased(ByteString)
@@ -26,7 +28,9 @@ package enum RecoveryNotice: Hashable, Sendable {
   case encryptedObjects
   case lostVersions(set: ByteString, namespace: ByteString, reason: ByteString)
   case unstoredVersion(resource: ByteString, version: ByteString)
-  case reusedNamespace(ByteString)
+  case finalizersMayHaveRun([ByteString])
+  case staysUncollected([ByteString])
+  case unconfirmedHalt(ByteString)
   case ownerOfUnknownKind(ByteString, kind: ByteString)
   case eventsDoNotExpire
 
@@ -40,7 +44,11 @@ package enum RecoveryNotice: Hashable, Sendable {
   case applySetKeepsVersions(ByteString)
   case unselectedObjects([ByteString])
   case writesWithoutAuthor(count: Int)
-  case presumedControllerWrites([ByteString])
+  case programWrites([ByteString])
+  case irreversibleWrites([ByteString])
+  case leftToControllers([ByteString])
+  case derivedObjectsAreNew(of: [ByteString])
+  case overruledFields([ByteString], of: ByteString)
   case interleavedWrites(ClosedRange<Revision>)
 
   package var isOmission: Bool { if case .omission = self { true } else { false } }
@@ -60,8 +68,13 @@ package enum RecoveryNotice: Hashable, Sendable {
       """
     case .unstoredVersion(let resource, let version):
       "write the recovered \(resource) again before their CRD drops the version \(version)"
-    case .reusedNamespace(let name):
-      "objects return into another namespace with the name \(name); check who can read them there"
+    case .finalizersMayHaveRun(let objects):
+      "operators may have begun or finished the finalizers of \(objects.listed); check what those "
+        + "objects manage outside the store"
+    case .staysUncollected(let objects):
+      "until its next start, kube-controller-manager does not delete \(objects.listed) with their owners"
+    case .unconfirmedHalt(let namespace):
+      "no namespace controller has responded for \(namespace), so none seems to be running"
     case .ownerOfUnknownKind(let object, let kind):
       "\(object) has an owner of the unknown kind \(kind), and may be collected when that kind is installed"
     case .eventsDoNotExpire: "a kube-apiserver does not let recovered Events expire"
@@ -83,9 +96,16 @@ package enum RecoveryNotice: Hashable, Sendable {
         + "apply together with its version, use rollback"
     case .unselectedObjects(let objects):
       "the selection leaves out other changes of this period: \(objects.listed)"
-    case .presumedControllerWrites(let objects):
-      "changes of \(objects.listed) look like a controller's, and are left. To undo them, name "
+    case .programWrites(let objects):
+      "changes of \(objects.listed) look like a program's, and are left. To undo them, name "
         + "their objects, as in configmap/NAME"
+    case .irreversibleWrites(let objects):
+      "changes of \(objects.listed) are left, because they wrote a status or ended an earlier deletion"
+    case .leftToControllers(let objects): "these are left to their controllers: \(objects.listed)"
+    case .derivedObjectsAreNew(let owners):
+      "controllers create new pods, ReplicaSets or endpoints for \(owners.listed)"
+    case .overruledFields(let fields, let object):
+      "\(fields.listed) of \(object) stays as a controller has set it since"
     case .interleavedWrites(let revisions):
       "this took several transactions, from revision \(revisions.lowerBound) to "
         + "\(revisions.upperBound), and others wrote in between. To reverse it, undo that period "
@@ -106,7 +126,7 @@ extension RecoveryNotice.Omission {
     case .crdIsGone(let resource):
       "the \(resource) are left out, because their CRD is gone; name crd/\(resource) too"
     case .pendingDeletion(let object, let origin):
-      "\(object) will be deleted with \(origin), whose deletion is pending; recover that too, with --overwrite"
+      "\(object) will be deleted with \(origin), whose deletion is pending; recover that too"
     case .collectedBeforeOverwrite(let object):
       "\(object) was deleted with its replaced owner before it could be overwritten; check its dependents and its data"
     case .deletionBeganEarlier(let object):
@@ -114,6 +134,11 @@ extension RecoveryNotice.Omission {
     case .gap(let reason):
       "some writes of the period are known only by their result, because \(reason)"
     case .noSelectedWrite(let object): "\(object) has no change that matches"
+    case .unprovenEviction(let reason):
+      "kube-controller-manager may still take the recovered objects for deleted, and delete their "
+        + "dependents, because \(reason). Restart it"
+    case .deletionsGoOn:
+      "controllers are still deleting objects that depend on the recovered ones; repeat the command"
     case .unmatchable(let objects):
       "the selection may include \(objects.listed), which cannot be decrypted; give an "
         + "--encryption-provider-config that has the key"
@@ -123,7 +148,7 @@ extension RecoveryNotice.Omission {
     case .volumeIsEncrypted(let volume):
       "\(volume) cannot be checked without --encryption-provider-config"
     case .volumeIsTerminating(let volume):
-      "\(volume) is being deleted; recover that too, with --overwrite"
+      "\(volume) is being deleted; recover that too"
     case .volumeHasOtherClaim(let volume): "\(volume) is not bound to this claim"
     case .volumeWillBeErased(let volume, let phase):
       "\(volume) is \(phase), and its reclaim policy deletes its data"

@@ -1,4 +1,4 @@
-package import KeelsonAPIMachinery
+internal import KeelsonAPIMachinery
 internal import KeelsonDependencies
 package import KeelsonPrimitives
 internal import KeelsonRegistry
@@ -29,7 +29,7 @@ extension RecoveryPlan {
   ///
   /// An object that another writer creates meanwhile becomes a conflict. After an interruption, a new
   /// plan finishes the rest.
-  package mutating func execute(in store: any WritableObjectStore, at stamp: RequestStamp)
+  mutating func execute(in store: any WritableObjectStore, at stamp: RequestStamp)
     async throws
   {
     let run = Run(store: store, stamp: stamp)
@@ -210,7 +210,7 @@ extension RecoveryPlan {
       var step = planned
       step.live = records[step.key]
       // The plan itself has caused this deletion, so a conflict would leave neither version.
-      let wasCollected = planned.mayBeCollected && step.live == nil
+      let wasCollected = (planned.mayBeCollected || planned.isCancellation) && step.live == nil
       if planned.mayBeCollected, planned.mustStayLive, !planned.isGone, step.isGone {
         add([.omission(.collectedBeforeOverwrite(planned.object.fullTitle))])
       }
@@ -225,6 +225,8 @@ extension RecoveryPlan {
         step.action = .conflict(.contended(attempts: Self.attemptsMax))
       } else if let action = step.reverse(overwrites: overwrites || wasCollected) {
         step.action = step.applyRetention() ? action : .conflict(.undecodableVolume)
+      } else {
+        _ = step.keepLiveStatus()
       }
       steps[index] = step
     }
@@ -255,7 +257,7 @@ extension RecoveryPlan {
   }
 
   /// Turns the steps that another client has reversed since into conflicts.
-  package mutating func confirm(in store: any WritableObjectStore) async throws {
+  mutating func confirm(in store: any WritableObjectStore) async throws {
     confirm(against: try await store.recordsByKey(at: steps.filter(\.changesStore).map(\.key)))
   }
 
@@ -267,7 +269,10 @@ extension RecoveryPlan {
       let current = records[step.key]
       let isTerminating = current?.isTerminating == true
       let isSameObject = current != nil && current?.uid == step.object.metadata?.uid
-      let isDerived = step.type.isDerived && step.object.metadata?.owners.isEmpty == false
+      let isOwned = step.object.metadata?.owners.isEmpty == false
+      // A controller adopts a pod that has its labels again, and then deletes the surplus.
+      let isEdited = isUndo && !step.returns
+      let isReplaceable = isEdited || isOwned && !revivesOwners && !step.object.isNamed
 
       if step.action == .delete {
         if isTerminating {
@@ -276,9 +281,10 @@ extension RecoveryPlan {
           steps[index].action = .conflict(.changedAfterwards)
         }
       } else if !isSameObject || isTerminating {
-        if isDerived, !revivesOwners, !step.object.isNamed { continue }
+        if step.type.isDerived, isReplaceable { continue }
         steps[index].action = .conflict(.deletedAfterwards)
-      } else if isUndo, !Reversal.isKept(step.object, by: current) {
+      } else if step.reversal?.isKept(from: step.live, to: step.object.record, by: current) == false
+      {
         steps[index].action = .conflict(.changedAfterwards)
       }
     }

@@ -14,7 +14,8 @@ package struct RecoveryPlan: Sendable {
   package private(set) var losses: [ByteString] = []
   /// What the user must allow for `losses`.
   package private(set) var harms: Set<Harm> = []
-  package let ownership: RevivedOwnership
+  /// The objects that return with another one. A deletion that is under way adds to them.
+  let followers: Set<Bytes>
   /// The revisions from the first write to the last, once the plan has run. For an undo, they have
   /// no other writes.
   package internal(set) var writtenRevisions: ClosedRange<Revision>?
@@ -37,7 +38,8 @@ package struct RecoveryPlan: Sendable {
 
     steps = outcome.steps
     order = WriteOrder(of: &steps, outcome.before, operationsMax: state.operationsMax)
-    ownership = RevivedOwnership(outcome)
+    followers = Set(
+      outcome.steps.filter { $0.returns && outcome.dependsOnReturning($0) }.map(\.key))
     overwrites = goal.overwrites
     isUndo = goal.isUndo
     add(outcome.notices() + goal.notices)
@@ -72,12 +74,16 @@ package struct RecoveryPlan: Sendable {
     notices += new.filter { known.insert($0).inserted }
   }
 
-  /// A checksum of which versions are written and deleted, and of what goes with them.
+  /// A checksum of which versions are written and deleted, and of what goes with them. It stays the
+  /// same while controllers carry out a deletion that the plan takes back.
   package var digest: ByteString {
-    var checksum = steps.filter(\.changesStore).reduce(0 as UInt32) { checksum, step in
+    let decided = steps.filter {
+      $0.changesStore && ($0.isReplacement || !followers.contains($0.key))
+    }
+    var checksum = decided.reduce(0 as UInt32) { checksum, step in
       // Controllers may go on changing an object that is deleted.
       let version: ByteString = step.isWritten ? "\(step.revision)" : "-"
-      let write: ByteString = " \(version) \(step.action == .create)\(step.live?.uid ?? "")\n"
+      let write: ByteString = " \(version) \(step.isCancellation ? "" : step.live?.uid ?? "")\n"
       return CRC32C.checksum(step.key + write.utf8, continuing: checksum)
     }
     for case .alsoDeletes(let objects) in notices {
@@ -88,50 +94,5 @@ package struct RecoveryPlan: Sendable {
     if losses.isEmpty { return text }
     let lost = CRC32C.checksum(Bytes(losses.joined(separator: ", ").utf8), continuing: 0)
     return text + ByteString(lost, radix: 16)
-  }
-}
-
-/// The keys whose deletion a running garbage collector may remember, and hold against the objects
-/// that return.
-package struct RevivedOwnership: Sendable {
-  /// The owners that return with their UIDs, and their dependents.
-  package let revived: Set<Bytes>
-  /// The owners of the revived objects, which an earlier command may have recovered.
-  package let owners: Set<Bytes>
-  /// The revived objects whose owners and last dependents are unknown.
-  package let unknown: Set<Bytes>
-
-  init(_ outcome: Outcome) {
-    let goal = outcome.goal
-    let steps = outcome.steps
-    let ownerKeys = steps.filter(\.isRevived).flatMap { step in
-      (step.object.metadata?.owners ?? []).compactMap {
-        Dependency(on: $0, in: step.namespace, goal.table).key
-      }
-    }
-    owners = Set(ownerKeys)
-    let unknownSteps = steps.filter {
-      $0.object.metadata == nil ? $0.isWritten : $0.isRevived && goal.hasEarlierStates
-    }
-    unknown = Set(unknownSteps.map(\.key))
-
-    let returning = steps.filter { $0.isRevived && $0.object.metadata != nil }
-    let hasUnknownDependents =
-      !outcome.undecryptable.isEmpty || !goal.lostCRDs.isEmpty
-      || steps.contains(where: \.object.record.isEncrypted)
-    // A later command that recovers such a dependent could not tell that its owner had been deleted.
-    if hasUnknownDependents {
-      revived = Set(returning.map(\.key))
-      return
-    }
-
-    let keys = Dictionary(returning.map { ($0.object.metadata?.uid ?? "", $0.key) }) { first, _ in
-      first
-    }
-    let families = steps.flatMap { step -> [Bytes] in
-      let owners = (step.object.metadata?.owners ?? []).compactMap { keys[$0.uid] }
-      return owners.isEmpty ? [] : owners + [step.key]
-    }
-    revived = Set(families + goal.formerOwners.compactMap { keys[$0] })
   }
 }

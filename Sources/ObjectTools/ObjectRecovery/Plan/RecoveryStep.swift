@@ -26,6 +26,10 @@ package struct RecoveryStep: Sendable {
   var reversal: Reversal?
   package internal(set) var action = Action.create
   package let deletedBy: ChangeAuthor?
+  /// For an undo: the users or tools whose writes it reverses.
+  package let authors: [ByteString]
+  /// Whether Kubernetes is known to have deleted it with another object.
+  let followsDeletion: Bool
   /// The versions that follow the object, if it is the parent of an apply set.
   var versions: PastVersions?
   /// The reclaim policy that a volume had, if it is written with `Retain` instead.
@@ -51,6 +55,12 @@ package struct RecoveryStep: Sendable {
   var isRevived: Bool {
     action == .create || action == .overwrite && live?.uid != object.metadata?.uid
   }
+  /// Whether it ends the termination of the live object.
+  package var isCancellation: Bool {
+    action == .overwrite && !isRevived && live?.isTerminating == true
+  }
+  /// Whether it takes a deletion back, finished or not.
+  var returns: Bool { isRevived || isCancellation }
   /// Whether it overwrites another object of its name, which controllers take for a deletion.
   var isReplacement: Bool { action == .overwrite && isRevived }
   /// Whether deleting the live object loses dependents or contents that its overwrite would keep.
@@ -65,8 +75,9 @@ package struct RecoveryStep: Sendable {
     func yaml(_ record: StoredRecord?) -> ByteString {
       guard let stored = record.map({ StoredValue($0.value) }) else { return "" }
       guard let object = stored.object else { return "(\(stored.name))\n" }
-      // An undo keeps the status, and raises the generation as any other update does.
-      return ObjectDifference.shown(reversal == nil ? object : PastWrite.content(of: object)).yaml
+      // The status stays, and the generation rises as in any other update.
+      let isUpdate = reversal != nil || !isRevived
+      return ObjectDifference.shown(isUpdate ? PastWrite.content(of: object) : object).yaml
     }
     let isRemoved = reversal.map { $0.earlier == nil } ?? false
     return LineDiff.unified(
@@ -85,12 +96,16 @@ extension RecoveryStep {
     object = target.object
     reversal = target.reversal
     deletedBy = target.deletedBy
+    authors = target.authors
+    followsDeletion = target.followsDeletion
     live = state.records[target.object.key]
 
-    let reversed = reverse(overwrites: goal.overwrites)
-    let isHarmless = reversed == .delete || retainVolume(among: state.records, pending)
-    action = reversed ?? restoration(overwrites: goal.overwrites)
-    if action == .overwrite, live?.value == object.record.value {
+    action = reverse(overwrites: goal.overwrites) ?? restore(goal)
+    let isHarmless = action == .delete || retainVolume(among: state.records, pending)
+    // An earlier run has written the volume, with another reclaim policy.
+    if formerReclaimPolicy != nil, !returns, action != .delete,
+      PastUpdate(type, from: live?.object, to: object.record.object)?.changesContent == false
+    {
       action = .unchanged
     }
 
@@ -107,14 +122,40 @@ extension RecoveryStep {
   }
 
   /// Returns what `recover` does.
-  private func restoration(overwrites: Bool) -> Action {
+  private mutating func restore(_ goal: RecoveryGoal) -> Action {
     guard let live else { return .create }
     if live.value == object.record.value { return .unchanged }
-    if live.isTerminating, object.isContainer { return .conflict(.isEmptying) }
-    if overwrites { return .overwrite }
-    if live.isTerminating { return .conflict(.isTerminating) }
-    if live.uid != object.metadata?.uid { return .conflict(.nameIsTaken) }
+    if isBehindTerminatingSuccessor { return .conflict(.isEmptying) }
+    guard live.uid == object.metadata?.uid else {
+      if goal.overwrites { return .overwrite }
+      return .conflict(live.isTerminating ? .isTerminating : .nameIsTaken)
+    }
+
+    let update = PastUpdate(type, from: live.object, to: object.record.object)
+    if update?.changesContent == false { return .unchanged }
+    let isWanted = goal.overwrites || live.isTerminating
+    if !keepLiveStatus(), isWanted, !live.isTerminating, !goal.isForced {
+      return .conflict(.turnsStatusBack)
+    }
+    if isWanted { return .overwrite }
     return object.isNamed ? .conflict(.hasChanged) : .keep
+  }
+
+  /// Makes the past object an update of the live one. Returns false if its status would go back.
+  mutating func keepLiveStatus() -> Bool {
+    guard let update = PastUpdate(type, from: live?.object, to: object.record.object) else {
+      return true
+    }
+    guard object.record.isWhollyKnown, let value = update.value else {
+      return update.current["status"] == update.wanted["status"]
+    }
+    object.record.value = value
+    return true
+  }
+
+  /// Whether another Namespace or CRD of its name is being emptied.
+  private var isBehindTerminatingSuccessor: Bool {
+    object.isContainer && live?.isTerminating == true && live?.uid != object.metadata?.uid
   }
 
   /// Brings an undo up to date with the live object, and returns what it does. Nil for `recover`.
@@ -129,7 +170,7 @@ extension RecoveryStep {
     case .deletion: action = .delete
     case .write(let value):
       object.record.value = value
-      if live?.isTerminating == true, object.isContainer { return .conflict(.isEmptying) }
+      if isBehindTerminatingSuccessor { return .conflict(.isEmptying) }
       action = live == nil ? .create : .overwrite
     }
     guard let interference = reversal.interference, !overwrites else { return action }
@@ -147,7 +188,17 @@ extension RecoveryStep {
       }
     }
     guard isWritten else { return nil }
-    return isHarmless ? state.unwritable[key] : .undecodableVolume
+    guard isHarmless else { return .undecodableVolume }
+    return state.unwritable[key]
+  }
+
+  /// Returns why an API server would refuse the overwrite.
+  func invalidity(in table: ResourceTable) -> RecoveryConflict? {
+    guard action == .overwrite,
+      let update = PastUpdate(type, from: live?.object, to: object.record.object)
+    else { return nil }
+    let errors = update.errors(in: table)
+    return errors.isEmpty ? nil : .forbiddenUpdate(errors)
   }
 
   /// Gives a volume the policy `Retain`, because controllers erase one whose claim is absent even for

@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDependencies
 internal import KeelsonDocuments
+internal import KeelsonFieldManager
 internal import KeelsonKinds
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
@@ -8,8 +9,7 @@ internal import KeelsonSerialization
 /// Follows one key from the first write that is undone, and says what returns it to the state
 /// before that write.
 ///
-/// The status stays as it is, and so does what controllers have changed since. Turning that back
-/// would unbind a claim, or hide from a controller that its object has changed.
+/// As after `git revert`, the other writes since then stay: each is repeated in the earlier state.
 struct Reversal: Sendable {
   enum Result: Equatable {
     /// The key holds what it should.
@@ -19,25 +19,46 @@ struct Reversal: Sendable {
     case unwritable(RecoveryConflict)
   }
 
+  /// A later edit of a field that is undone.
+  private struct Dispute: Sendable {
+    var path: [FieldMerge.Step]
+    /// Nil for a controller, which has overruled the undone write.
+    var conflict: RecoveryConflict?
+  }
+
+  private static let undoneWritesMax = 16
+
   private let type: ResourceType
+  private let schema: SchemaType?
   /// The state to return to; nil if the object did not exist, or was terminating.
   let earlier: StoredRecord?
-  /// The same with the changes of controllers, if there are any.
+  /// The same with the later edits, if there are any.
   private var adjusted: Value?
   /// The last version of that object before any termination.
   private var latest: StoredRecord?
   private(set) var current: StoredRecord?
-  /// The first write outside the selection.
-  private(set) var interference: RecoveryConflict?
+  /// The last writes that are undone. A later one that returns to their values adds none of its own.
+  private var undoneWrites: [(before: StoredRecord?, after: StoredRecord)] = []
+  private var disputes: [Dispute] = []
+  /// The first write outside the selection that the undo would lose as a whole.
+  private var lostWrite: RecoveryConflict?
   /// Whether a controller has created the current object.
   private var holdsControllerObject = false
+  /// Whether another object has had the name of the earlier one.
+  private(set) var hasSuccessor = false
 
-  init(_ type: ResourceType, from state: StoredRecord?) {
+  init(_ type: ResourceType, from state: StoredRecord?, in table: ResourceTable) {
     self.type = type
+    schema = state?.object.flatMap {
+      StorageVersion.schema(of: type, $0.string("apiVersion"), in: table.schema)
+    }
     earlier = state?.isTerminating == true ? nil : state
     latest = earlier
     current = state
   }
+
+  /// Whether the key has no object, or a terminating one.
+  var isGone: Bool { current?.isTerminating ?? true }
 
   // MARK: Following writes
 
@@ -46,24 +67,31 @@ struct Reversal: Sendable {
     if write.kind == .creation {
       holdsControllerObject = false
     }
+    if let record, !record.isTerminating {
+      undoneWrites = undoneWrites.suffix(Self.undoneWritesMax - 1) + [(current, record)]
+    }
     advance(to: record)
   }
 
   /// Takes any other write.
   mutating func follow(_ write: PastWrite, to record: StoredRecord?, by author: ChangeAuthor?) {
     defer { advance(to: record) }
-    let isRoutine = write.isControllerWork || write.changesOnlyStatus
+    if write.changesOnlyStatus { return }
+    let isRoutine = write.isControllerWork
     let user = author?.isEtcdClient == true ? nil : author
 
     switch write.kind {
-    case .finalization: break
-    case .modification where isRoutine && keep(write): break
-    case .creation where isRoutine: holdsControllerObject = true
-    // A controller may remove what it has put in the object's place.
-    case .deletion where isRoutine && holdsControllerObject: break
-    case .creation, .modification, .deletion:
-      interference = interference ?? .changedAgain(by: user, isDeletion: write.kind == .deletion)
+    case .finalization: return
+    case .modification, .creation:
+      if keep(write.new, isRoutine: isRoutine, by: user) || isUndone(write.new) { return }
+      if isRoutine, write.kind == .creation {
+        holdsControllerObject = true
+      }
+      if isRoutine { return }
+    // The undo would remove any other object at the key too.
+    case .deletion: if current?.uid != earlier?.uid { return }
     }
+    lostWrite = lostWrite ?? .changedAgain(by: user, isDeletion: write.kind == .deletion)
   }
 
   /// Takes the writes that the history does not have yet, as one.
@@ -74,52 +102,97 @@ struct Reversal: Sendable {
 
   private mutating func advance(to record: StoredRecord?) {
     current = record
-    if let record, let earlier, record.uid == earlier.uid, !record.isTerminating {
+    guard let record, let earlier, !record.isTerminating else { return }
+    if record.uid == earlier.uid {
       latest = record
+    } else {
+      hasSuccessor = true
     }
   }
 
-  /// Adds a controller's change to the state to return to. Returns false if it does not fit there.
-  private mutating func keep(_ write: PastWrite) -> Bool {
-    guard !write.changesOnlyStatus, let old = write.old, let new = write.new,
-      let wanted = adjusted ?? earlier?.object, Self.isComparable(wanted, new)
-    else { return true }
-
-    var fits = true
-    adjusted = Self.merging(
-      PastWrite.content(of: old), PastWrite.content(of: new), into: wanted, &fits)
-    return fits
+  private func isUndone(_ state: Value?) -> Bool {
+    let content = state.map(PastWrite.content)
+    return (undoneWrites.map(\.after) + [earlier].compactMap(\.self)).contains {
+      PastWrite.content(of: $0.objectOrStandIn(type)) == content
+    }
   }
 
-  private static func isComparable(_ object: Value, _ other: Value) -> Bool {
-    object["apiVersion"] == other["apiVersion"]
-      && object[path: "metadata", "uid"] == other[path: "metadata", "uid"]
+  /// Repeats an edit in the state to return to. Returns false unless it is one of that object.
+  private mutating func keep(_ state: Value?, isRoutine: Bool, by user: ChangeAuthor?) -> Bool {
+    guard let edit = PastUpdate(type, from: latest?.object, to: state),
+      let target = adjusted ?? earlier?.object, PastUpdate(type, from: target, to: state) != nil
+    else { return false }
+
+    var found: [Dispute] = []
+    let undone = undoneWrites.map { (before: $0.before?.object, after: $0.after.object) }
+    let merge = FieldMerge { change in
+      let path = change.path
+      // The annotation only describes the last apply.
+      if path.last == .member(LastApplied.annotation) { return change.new }
+      let isUndoneValue = undone.contains {
+        path.value(in: $0.after) == change.new && path.value(in: $0.before) != change.new
+      }
+      // An earlier undo has gone part of the way back.
+      if isUndoneValue, change.collides { return change.target }
+      guard isUndoneValue || change.collides else { return change.new }
+
+      // A controller that changes a list may have kept the undone write's part of it.
+      let overrules = isRoutine && !change.isList
+      let conflict = RecoveryConflict.changedField(path.title, by: user)
+      found.append(Dispute(path: path, conflict: overrules ? nil : conflict))
+      return overrules ? change.new : change.target
+    }
+
+    let content = merge.merging(
+      from: PastWrite.content(of: edit.current), to: PastWrite.content(of: edit.wanted),
+      into: PastWrite.content(of: target), ValueSchema(schema))
+    let managers = Self.mergingManagers(of: edit, into: target)
+    adjusted = content.with("status", target["status"]).withMetadata {
+      $0["managedFields"] = managers
+    }
+    disputes += found.filter { new in
+      !disputes.contains { $0.path == new.path && ($0.conflict == nil) == (new.conflict == nil) }
+    }
+    return true
   }
 
-  /// Makes the change from `old` to `new` in `target`.
-  ///
-  /// A controller that sets a single value has overruled the undone write. A list that both have
-  /// changed cannot be merged, and stays as it is in `target`.
-  private static func merging(_ old: Value?, _ new: Value?, into target: Value?, _ fits: inout Bool)
-    -> Value?
-  {
-    if old == new { return target }
-    if old == target || new == target { return new }
-    let values = [old, new, target].compactMap(\.self)
-    if values.contains(where: { $0.elements != nil }) {
-      fits = false
-      return target
+  /// The tools of people own again what they owned, so that their next apply has no conflict.
+  private static func mergingManagers(of edit: PastUpdate, into target: Value) -> Value {
+    func byManager(_ object: Value) -> Value {
+      object.list("metadata", "managedFields").reduce(.emptyObject) { entries, entry in
+        entries.with(entry.with("fieldsV1", nil).with("time", nil).jsonText, entry)
+      }
     }
-    guard values.allSatisfy({ $0.object != nil }) else { return new }
+    let merged = FieldMerge(resolve: \.new).merging(
+      from: byManager(edit.current), to: byManager(edit.wanted), into: byManager(target), .free)
 
-    var result = target ?? .emptyObject
-    for name in Set([old, new].flatMap { $0?.object?.members.map(\.name) ?? [] }) {
-      result = result.with(name, merging(old?[name], new?[name], into: target?[name], &fits))
+    // The merge of an entry that one side lacks has only the differences.
+    let entries = (merged.object?.members ?? []).compactMap { member -> Value? in
+      guard let fields = member.value["fieldsV1"] else { return nil }
+      return (try? Value(json: Bytes(member.name.utf8)))?.with("fieldsV1", fields)
+        .with("time", member.value["time"])
     }
-    return target == nil && result == .emptyObject ? nil : result
+    return .array(entries)
   }
 
   // MARK: The way back
+
+  /// The first write outside the selection that the undo would lose, in whole or in part.
+  var interference: RecoveryConflict? {
+    if let lostWrite { return lostWrite }
+    if disputes.isEmpty { return nil }
+    let last = latest?.object
+    return disputes.lazy.filter { $0.path.value(in: adjusted) != $0.path.value(in: last) }
+      .compactMap(\.conflict).first
+  }
+
+  /// The undone fields that stay as a controller has set them since.
+  var overruledFields: [ByteString] {
+    disputes.filter { dispute in
+      dispute.conflict == nil
+        && dispute.path.value(in: adjusted) != dispute.path.value(in: earlier?.object)
+    }.map(\.path.title)
+  }
 
   var result: Result {
     guard let earlier, let latest else {
@@ -128,37 +201,33 @@ struct Reversal: Sendable {
     }
 
     func writing(_ value: Bytes) -> Result { value == current?.value ? .reached : .write(value) }
-    guard let wanted = adjusted ?? earlier.object, let last = latest.object,
-      Self.isComparable(wanted, last)
+    guard let sinceLatest = PastUpdate(type, from: latest.object, to: adjusted ?? earlier.object)
     else { return writing(earlier.value) }
-    if PastWrite.content(of: wanted) == PastWrite.content(of: last) { return writing(latest.value) }
 
-    guard StoredValue(earlier.value).issues.isEmpty,
-      let encoded = try? ObjectCodec.encodeForStorage(updating(last, to: wanted), type)
-    else { return .unwritable(.unknownFields(earlier.modRevision)) }
-    return writing(encoded.bytes)
-  }
-
-  /// Returns an object as an update with the wanted content would leave it.
-  private func updating(_ last: Value, to wanted: Value) -> Value {
-    let isCounted = ServerFields.counted(wanted) != ServerFields.counted(last)
-    let generation = last[path: "metadata", "generation"]?.integerValue
-    // The tools of people own again what they owned, so that their next apply has no conflict.
-    let entries =
-      wanted.list("metadata", "managedFields").filter { !PastWrite.isOfController($0) }
-      + last.list("metadata", "managedFields").filter(PastWrite.isOfController)
-
-    return wanted.with("status", last["status"]).withMetadata { metadata in
-      metadata["generation"] = generation.map { .integer(isCounted ? $0 + 1 : $0) }
-      metadata["managedFields"] = entries.isEmpty ? nil : .array(entries)
+    // A terminating object has a newer status, and lacks some finalizers.
+    let wanted = sinceLatest.changesContent ? sinceLatest.wanted : sinceLatest.current
+    let update =
+      PastUpdate(
+        type, from: current?.object, to: wanted.with("status", sinceLatest.current["status"]))
+      ?? sinceLatest
+    if update.changesContent, earlier.isWhollyKnown, latest.isWhollyKnown, let value = update.value
+    {
+      return writing(value)
     }
+    return sinceLatest.changesContent
+      ? .unwritable(.unknownFields(earlier.modRevision)) : writing(latest.value)
   }
 
-  /// Whether only controllers have changed an object since it was written.
-  static func isKept(_ written: PastObject, by live: StoredRecord?) -> Bool {
-    var reversal = Reversal(written.type, from: written.record)
-    reversal.catchUp(with: live)
-    return reversal.interference == nil || reversal.result == .reached
+  /// Whether the fields that an undo has changed from `before` to `written` still have those values.
+  func isKept(from before: StoredRecord?, to written: StoredRecord, by live: StoredRecord?) -> Bool
+  {
+    guard let undo = PastUpdate(type, from: before?.object, to: written.object),
+      let now = live?.object.map(PastWrite.content)
+    else { return true }
+    let repeated = FieldMerge(resolve: \.new).merging(
+      from: PastWrite.content(of: undo.current), to: PastWrite.content(of: undo.wanted), into: now,
+      ValueSchema(schema))
+    return repeated == now
   }
 }
 

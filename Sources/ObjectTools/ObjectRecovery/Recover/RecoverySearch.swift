@@ -33,8 +33,6 @@ package struct RecoverySearch {
   package private(set) var undecided: Set<Bytes> = []
   /// Whether the store's history has a later state of an object that was taken from a backup.
   package private(set) var isBehindHistory = false
-  /// Whether some objects are not from the moment before their deletion.
-  private var hasEarlierStates = false
   /// Who began the last deletion of each selected object, if that is recorded.
   private var deleters: [Bytes: ChangeAuthor] = [:]
   /// The versions of the apply sets among the objects, by the keys of their parents.
@@ -69,7 +67,6 @@ package struct RecoverySearch {
   {
     let records = try await source.records(at: missing.map(\.key), revision: revision) { _ in true }
     let roots = records.compactMap { selected($0) }.filter { $0.metadata?.isDeleted != true }
-    hasEarlierStates = true
     try await add(roots.map { ($0, revision) }, in: source)
     updateMissing()
   }
@@ -115,7 +112,6 @@ package struct RecoverySearch {
         continue
       }
       lost.append(object)
-      hasEarlierStates = true
       if let last = present.deleted[record.key], last.record.value != record.value {
         isBehindHistory = true
       }
@@ -144,7 +140,6 @@ package struct RecoverySearch {
     }
     goal.undecided = undecided
     goal.lostCRDs = lostCRDs
-    goal.hasEarlierStates = hasEarlierStates
     return goal
   }
 

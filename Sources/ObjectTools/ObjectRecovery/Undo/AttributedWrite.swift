@@ -18,8 +18,11 @@ struct AttributedWrite {
   enum Cause {
     case person(Request)
     case controller
-    /// It is undone only if the selection names its object or its author.
-    case presumedController(Request)
+    /// Nothing shows that it is a person's. It is undone only if the selection names its object or
+    /// its author.
+    case program(Request)
+    /// A person has written a status, or to a terminating object. Neither is undone by itself.
+    case irreversible(Request)
     /// It follows from the deletion of an object, which began before the log.
     case earlierDeletion(of: Bytes)
   }
@@ -33,7 +36,15 @@ struct AttributedWrite {
   var key: Bytes { entry.record.key }
   var request: Request? { if case .person(let request) = cause { request } else { nil } }
   /// Whether a person has deleted another object, and Kubernetes has therefore deleted this one.
-  var isConsequence: Bool { request.map { $0.key != key } ?? false }
+  var isConsequence: Bool {
+    switch cause {
+    case .person(let request), .program(let request): request.key != key
+    case .controller, .irreversible, .earlierDeletion: false
+    }
+  }
+
+  /// The object after the write, or before its removal.
+  var object: PastObject { PastObject(entry.state ?? old ?? entry.record, of: change.type) }
 }
 
 extension WriteLog {
@@ -61,6 +72,8 @@ private struct Replay {
   private var forecast: Forecast
   /// The cause of the last deletion at each key.
   private var causes: [Bytes: AttributedWrite.Cause] = [:]
+  /// The UID that each key has lost last.
+  private var deletedUIDs: [Bytes: ByteString] = [:]
 
   init(initial: [Bytes: StoredRecord], _ table: ResourceTable) {
     self.table = table
@@ -99,21 +112,27 @@ private struct Replay {
 
     let request = AttributedWrite.Request(
       key: key, revision: entry.record.modRevision, author: entry.author, index: writes.count)
+    let writer = change.writer
     var cause: AttributedWrite.Cause =
-      switch change.changesOnlyStatus ? .controller : change.writer {
+      switch writer {
+      case .person where change.changesOnlyStatus || change.kind == .finalization:
+        .irreversible(request)
       case .person: .person(request)
-      case .presumedController: .presumedController(request)
+      case .unknown, .program: .program(request)
       case .controller: .controller
       }
 
     switch change.kind {
     case .deletion:
-      if let deletion = forecast.deletion(of: key), deletion.through != nil {
+      if let deletion = forecast.deletion(of: key), deletion.through != nil,
+        isPart(entry, by: writer, ofDeletionOf: deletion.origin)
+      {
         cause = causes[deletion.origin] ?? .earlierDeletion(of: deletion.origin)
       } else {
         forecast.apply([.delete(key)])
       }
       causes[key] = cause
+      deletedUIDs[key] = old?.uid
 
     case .creation, .modification:
       // Another object in its place ends the old one.
@@ -122,10 +141,23 @@ private struct Replay {
       }
       forecast.apply([.write(entry.record)])
 
-    case .finalization:
-      // It is a part of the deletion, even if a person removes the finalizer.
-      cause = .controller
+    case .finalization: break
     }
     writes.append(AttributedWrite(entry: entry, old: old, change: change, cause: cause))
+  }
+
+  /// Whether the deletion of an object that was bound to go with another one is no act of its own.
+  private func isPart(
+    _ entry: WriteLog.Entry, by writer: PastWrite.Writer, ofDeletionOf origin: Bytes
+  ) -> Bool {
+    if writer == .controller { return true }
+    if case .person(let request)? = causes[origin], let author = entry.author,
+      ClientName.isHuman(author), author.user != request.author?.user
+    {
+      return false
+    }
+    // Only the requests of controllers can be a late part of a deletion that has been undone.
+    guard let metadata = states[origin].flatMap({ ObjectMetadata($0.value) }) else { return true }
+    return metadata.isDeleted || metadata.uid != deletedUIDs[origin]
   }
 }

@@ -10,9 +10,8 @@ package struct UndoSearch {
   package private(set) var goal: RecoveryGoal
   /// Whether the selection names any write, even if nothing is left to undo.
   package private(set) var hasSelection = false
-  private let selection: WriteSelection
-  private let log: WriteLog
-  private let writes: [AttributedWrite]
+  let selection: WriteSelection
+  let writes: [AttributedWrite]
   /// The revision that each target returns to; nil for the end of the history.
   private var revisions: [Bytes: Revision?] = [:]
 
@@ -21,18 +20,19 @@ package struct UndoSearch {
   package init(_ selection: WriteSelection, in log: WriteLog, served: ResourceTable) {
     let pastTable = log.kinds(besides: served)
     self.selection = selection
-    self.log = log
     writes = log.attributed(pastTable)
     goal = RecoveryGoal(table: served, pastTable: pastTable)
     goal.isUndo = true
-    goal.formerOwners = log.formerOwners
 
     let trails = Dictionary(grouping: writes, by: \.key)
     var dependents: Set<Bytes> = []
     var remade: Set<Bytes> = []
+    var left: [AttributedWrite] = []
     for (key, trail) in trails.sorted(by: { isOrdered($0.key, before: $1.key) }) {
       noteControllerObject(trail)
-      guard let first = trail.firstIndex(where: isSelected), !isLeftToControllers(trail) else {
+      guard let first = trail.firstIndex(where: isSelected) else { continue }
+      if isLeftToControllers(trail[first...]) {
+        left.append(trail[first])
         continue
       }
       hasSelection = true
@@ -50,7 +50,15 @@ package struct UndoSearch {
       if served.types.contains(where: { $0.qualifiedName == crd.object.name }) { continue }
       goal.table.define(pastCRD: crd.object.record)
     }
-    goal.notices += notices()
+    goal.notices += notices(leftToControllers: left, formerOwners: log.formerOwners)
+  }
+
+  /// The namespaces that have a Helm release of the selected name, with a selected write.
+  package var releaseNamespaces: [ByteString] {
+    guard selection.release != nil else { return [] }
+    let states = writes.filter(isSelected).flatMap(\.change.states)
+    let releases = states.compactMap(HelmRelease.init(of:)).filter { $0.name == selection.release }
+    return Set(releases.map(\.namespace)).sorted()
   }
 
   /// Reads the versions of the apply sets that return.
@@ -95,16 +103,17 @@ package struct UndoSearch {
   // MARK: Targets
 
   /// A consequence is selected with the request that it follows from, and also for its own sake.
-  private func isSelected(_ write: AttributedWrite) -> Bool {
+  func isSelected(_ write: AttributedWrite) -> Bool {
     switch write.cause {
     case .person(let request): matches(write, request)
-    case .presumedController(let request):
-      selection.singlesOut(write.key) && matches(write, request)
-    case .controller, .earlierDeletion: false
+    case .program(let request):
+      (selection.singlesOut(write.key) || selection.singlesOut(request.key))
+        && matches(write, request)
+    case .controller, .irreversible, .earlierDeletion: false
     }
   }
 
-  private func matches(_ write: AttributedWrite, _ request: AttributedWrite.Request) -> Bool {
+  func matches(_ write: AttributedWrite, _ request: AttributedWrite.Request) -> Bool {
     guard selection.includes(request.revision), selection.includes(request.author) else {
       return false
     }
@@ -117,9 +126,11 @@ package struct UndoSearch {
   ) {
     guard let first = trail.first else { return }
     let type = first.change.type
-    var reversal = Reversal(type, from: first.old)
+    var reversal = Reversal(type, from: first.old, in: goal.pastTable)
+    var authors: [ByteString] = []
     for write in trail {
       if isSelected(write) {
+        authors += writers(of: write).filter { !authors.contains($0) }
         reversal.followSelected(write.change, to: write.entry.state)
       } else {
         reversal.follow(
@@ -131,6 +142,7 @@ package struct UndoSearch {
     guard let record = reversal.earlier ?? trail.reversed().lazy.compactMap(\.entry.state).first
     else { return }
     var object = PastObject(record, of: type)
+    object.isNamed = selection.names(object.key)
     if reversal.earlier != nil, reversal.current?.uid == record.uid, PastVersions.isParent(record) {
       // The parent describes the set's last version, and that stays.
       return goal.notices.append(.applySetKeepsVersions(object.fullTitle))
@@ -141,11 +153,18 @@ package struct UndoSearch {
       object.namespaceUID = namespaceUID(before: first, among: namespace)
     }
     revisions[object.key] = .some(first.entry.isInferred ? nil : Revision(revision.rawValue - 1))
-    let deletion = trail.last { $0.change.kind == .deletion }
+    let deletion = trail.first { $0.change.kind == .deletion }
     goal.targets.append(
       .init(
-        object: object, reversal: reversal,
-        deletedBy: reversal.earlier == nil ? nil : deletion?.request?.author))
+        object: object, reversal: reversal, authors: authors,
+        followsDeletion: deletion?.isConsequence == true))
+  }
+
+  /// Names the user who is behind a write or, if that is not recorded, their tools.
+  private func writers(of write: AttributedWrite) -> [ByteString] {
+    let author = write.request?.author ?? write.entry.author
+    guard let author, !author.isEtcdClient else { return write.change.tools }
+    return [ByteString(author.description)]
   }
 
   /// Returns the UID of the Namespace that held an object before a write.
@@ -166,27 +185,15 @@ package struct UndoSearch {
     return versions.compactMap(\.self).last?.uid
   }
 
-  /// Whether controllers create an object again if it is needed, so that it is never written.
-  private func isLeftToControllers(_ trail: [AttributedWrite]) -> Bool {
-    guard let change = trail.last?.change, let object = change.states.last else { return true }
-    // A new ServiceAccount would have another UID, and its tokens would be invalid.
-    if change.type.isA(.serviceAccounts) { return false }
-    if RuntimeState.isAutomatic(object, change.type) { return true }
-    // These only show what the backup jobs have done.
-    let records: [ByteString] = ["backups.keelson.dev", "restoredrills.keelson.dev"]
-    if records.contains(change.type.qualifiedName) { return true }
-
-    // A Job would run again. A claim that a pod owns is its scratch space.
-    let owners = object.list("metadata", "ownerReferences")
-    let isOfPods = owners.allSatisfy { $0.string("kind") == ResourceType.pods.kind }
-    return !owners.isEmpty && (change.type.qualifiedName == "jobs.batch" || isOfPods)
+  /// Whether only controllers create and delete an object. An edit of one that still exists is undone.
+  func isLeftToControllers(_ trail: ArraySlice<AttributedWrite>) -> Bool {
+    guard let first = trail.first, let last = trail.last else { return true }
+    let before = first.old.map { PastObject($0, of: first.change.type) }
+    return trail.contains { $0.change.kind != .modification }
+      && (before?.isLeftToControllers == true || last.object.isLeftToControllers)
   }
 
   private mutating func noteControllerObject(_ trail: [AttributedWrite]) {
-    for object in trail.flatMap(\.change.states) {
-      goal.formerOwners.formUnion(
-        object.list("metadata", "ownerReferences").map { $0.string("uid") })
-    }
     guard let creation = trail.lastIndex(where: { $0.change.kind == .creation }),
       trail[creation...].allSatisfy({ $0.request == nil })
     else { return }
@@ -211,77 +218,14 @@ package struct UndoSearch {
       graph.insert(target.object.record)
     }
     let created = goal.targets.filter { $0.reversal?.earlier == nil }
-    let absent = created.filter { $0.reversal?.current == nil }
+    let absent = created.filter { $0.reversal?.isGone == true }
     let withoutAbsent = graph.forecast(after: absent.map { .delete($0.object.key) })
     let withoutCreated = graph.forecast(after: created.map { .delete($0.object.key) })
 
     goal.targets.removeAll { target in
       let key = target.object.key
-      if target.reversal?.current == nil { return withoutAbsent.deletion(of: key) != nil }
+      if target.reversal?.isGone == true { return withoutAbsent.deletion(of: key) != nil }
       return remade.contains(key) && withoutCreated.deletion(of: key) != nil
     }
-  }
-
-  // MARK: What is left out
-
-  private func notices() -> [RecoveryNotice] {
-    let requests = writes.filter { write in
-      write.request.map { selection.includes($0.revision) } == true && !write.isConsequence
-        && !isSelected(write) && !isLeftToControllers([write])
-    }
-    let anonymous = requests.filter {
-      $0.entry.author?.isEtcdClient != false && !selection.includes($0.entry.author)
-        && selection.includesObject(of: $0.change)
-    }
-    let own = requests.filter { selection.includes($0.entry.author) }
-    let unmatchable = own.filter {
-      selection.readsObjects && selection.includesPlace(of: $0.change)
-        && ($0.entry.state ?? $0.old)?.isEncrypted == true
-    }
-    // The same accident may reach beyond a namespace, a release or a kind.
-    let nearby = own.filter {
-      selection.author != nil || selection.namespace == nil || !$0.change.type.isNamespaced
-        || selection.includesPlace(of: $0.change)
-    }
-
-    var notices = earlierDeletions().map { RecoveryNotice.omission(.deletionBeganEarlier($0)) }
-    let selectedKeys = Set(writes.filter(isSelected).map(\.key))
-    for object in selection.objects ?? []
-    where !object.name.isEmpty && !selectedKeys.contains(object.key) {
-      notices.append(.omission(.noSelectedWrite(object.title)))
-    }
-    if !unmatchable.isEmpty {
-      notices.append(.omission(.unmatchable(titles(of: unmatchable))))
-    }
-    let presumed = writes.filter { write in
-      guard case .presumedController(let request) = write.cause else { return false }
-      return matches(write, request) && !isSelected(write) && !isLeftToControllers([write])
-    }
-    if !presumed.isEmpty {
-      notices.append(.presumedControllerWrites(titles(of: presumed)))
-    }
-    if !anonymous.isEmpty {
-      notices.append(.writesWithoutAuthor(count: Set(anonymous.map(\.key)).count))
-    }
-    if !nearby.isEmpty {
-      notices.append(.unselectedObjects(titles(of: nearby)))
-    }
-    return notices
-  }
-
-  /// Returns the containers whose deletion the period holds only a part of.
-  private func earlierDeletions() -> [ByteString] {
-    let origins = writes.compactMap { write -> Bytes? in
-      guard case .earlierDeletion(let origin) = write.cause, write.change.kind == .deletion,
-        selection.author == nil, selection.includes(write.entry.record.modRevision),
-        selection.includesObject(of: write.change), !isLeftToControllers([write])
-      else { return nil }
-      return origin
-    }
-    return Set(origins.map(goal.pastTable.title)).sorted()
-  }
-
-  private func titles(of writes: [AttributedWrite]) -> [ByteString] {
-    Set(writes.map { PastObject($0.entry.record, of: $0.change.type).fullTitle }).sorted()
   }
 }

@@ -40,7 +40,8 @@ package struct WiderAccident: Sendable {
     nonisolated(nonsending) func search(before: Int64, after: Int64) async throws -> Self? {
       let log = try await WriteLog(
         after: max(compacted, Revision(max(1, first.revision.rawValue - before))),
-        through: Revision(last.revision.rawValue + after), at: places, of: history)
+        through: Revision(last.revision.rawValue + after), at: places,
+        entriesMax: 2 * RecoveryLimits.surroundingRevisions, of: history)
       return Self(around: last.revision, at: homes, log.attributed(log.kinds(besides: table)))
     }
 
@@ -48,15 +49,31 @@ package struct WiderAccident: Sendable {
     let near = Self.revisionsMax / 10
     func margin(forRunOf length: Int64) -> Int64 { length > near / 2 ? Self.revisionsMax : near }
     if let start {
-      guard let earlier = try await search(before: near, after: 1), earlier.start < start else {
-        return nil
-      }
+      let oldest = max(compacted, Revision(max(1, first.revision.rawValue - near)))
+      guard try await Self.hasDeletion(at: places, after: oldest, through: start, in: history),
+        let earlier = try await search(before: near, after: 1), earlier.start < start
+      else { return nil }
     }
     guard let run = try await search(before: near, after: near) else { return nil }
 
     let before = margin(forRunOf: first.revision.rawValue - run.start.rawValue)
     let after = margin(forRunOf: run.end.rawValue - last.revision.rawValue)
     self = max(before, after) == near ? run : try await search(before: before, after: after) ?? run
+  }
+
+  /// Unlike a search, this holds no object, and looks up no author.
+  private static func hasDeletion(
+    at places: [Bytes], after start: Revision, through last: Revision,
+    in history: some RecordHistory
+  ) async throws -> Bool {
+    guard start < last else { return false }
+    var isFound = false
+    _ = try await history.forEachWrite(of: places, after: start, through: last) {
+      isFound = isFound || $0.value.isEmpty || $0.isTerminating || HelmRelease.isUninstalling($0)
+      return false
+    } body: { _, _ in
+    }
+    return isFound
   }
 
   /// - Parameter homes: the namespaces, and nil for the objects that belong to none.

@@ -9,7 +9,8 @@ package import KeelsonStoredObjects
 
 /// The writes to objects after a revision, and the states that they started from.
 ///
-/// It lacks Events, Leases, and the pods and ReplicaSets of controllers.
+/// It lacks Events and Leases, and has the pods and ReplicaSets of controllers only from the first
+/// write that a person has made to them.
 package struct WriteLog: Sendable {
   struct Entry: Sendable {
     /// Its value is empty for a removal.
@@ -19,6 +20,13 @@ package struct WriteLog: Sendable {
     var isInferred = false
 
     var state: StoredRecord? { record.value.isEmpty ? nil : record }
+
+    /// Without a user, only a field manager can tell.
+    fileprivate var mayBeByPerson: Bool {
+      if let author, !author.isEtcdClient { return ClientName.isHuman(author) }
+      let entries = state?.object?.list("metadata", "managedFields") ?? []
+      return entries.contains { ClientName.isInteractive(manager: $0.string("manager")) }
+    }
   }
 
   private static let root = Bytes(ResourceType.root.utf8)
@@ -36,16 +44,21 @@ package struct WriteLog: Sendable {
   /// The UIDs in the owner references of the objects that the log lacks.
   private(set) var formerOwners: Set<ByteString> = []
   private var derivedKeys: Set<Bytes> = []
+  /// The revision from which the log has the writes to a derived object.
+  private var editedKeys: [Bytes: Revision] = [:]
   private var lastIndexes: [Bytes: Int] = [:]
   private var byteCount = 0
+  private let entriesMax: Int
 
   /// - Parameter last: nil to read all that the history has.
   /// - Parameter keys: the keys and prefixes to read; nil for all objects.
+  /// - Parameter entriesMax: the number of writes beyond which it throws.
   package init(
     after start: Revision, through last: Revision? = nil, at keys: [Bytes]? = nil,
-    of history: some RecordHistory
+    entriesMax: Int = .max, of history: some RecordHistory
   ) async throws {
     self.start = start
+    self.entriesMax = entriesMax
     end = start
     newest = start
     end = max(start, try await read(keys ?? [Self.root], through: last, from: history))
@@ -74,9 +87,9 @@ package struct WriteLog: Sendable {
     // Both closures change the log, and they never run at the same time.
     let reader = Reader(self)
     let read = try await history.forEachWrite(of: places, after: start, through: last) {
-      only?.contains($0.key) != false && !known.covers($0.key) && reader.log.admits($0)
+      only?.contains($0.key) != false && !known.covers($0.key) && Self.isObject($0)
     } body: {
-      try reader.log.append(Entry(record: $0, author: $1))
+      try reader.log.take(Entry(record: $0, author: $1))
     }
     self = reader.log
     scope.insert(only.map(Array.init) ?? places)
@@ -90,6 +103,10 @@ package struct WriteLog: Sendable {
       // The record and its entries share one copy of the key.
       let key = written.firstIndex(of: record.key).map { written[$0] } ?? record.key
       initial[key] = StoredRecord(key: key, value: record.value, modRevision: record.modRevision)
+    }
+    for (key, revision) in editedKeys where written.contains(key) {
+      let before = Revision(revision.rawValue - 1)
+      initial[key] = try await history.records(at: [key], revision: before) { _ in true }.first
     }
 
     // A history may pass the writes of one key after those of another.
@@ -148,16 +165,33 @@ package struct WriteLog: Sendable {
       "the backup is that of another cluster: its namespace kube-system has another UID")
   }
 
-  /// Returns whether a version belongs in the log. Most writes of a cluster do not, so this decodes
-  /// as little as it can.
-  private mutating func admits(_ record: StoredRecord) -> Bool {
+  private static func isObject(_ record: StoredRecord) -> Bool {
     guard let type = ResourceTable.kubernetes.type(ofKey: record.key) else {
       // The key of a custom resource starts with its group, which has a dot.
-      let folder = record.key.dropFirst(Self.root.count).prefix { $0 != UInt8(ascii: "/") }
+      let folder = record.key.dropFirst(root.count).prefix { $0 != UInt8(ascii: "/") }
       return folder.contains(UInt8(ascii: "."))
     }
-    if type.isTransient { return false }
-    guard type.isDerived else { return true }
+    return !type.isTransient
+  }
+
+  private mutating func take(_ entry: Entry) throws {
+    let key = entry.record.key
+    let isAdmitted = admits(entry.record)
+    // A removal does not show whether its object had an owner.
+    let mayBeDerived = !isAdmitted || ResourceTable.kubernetes.type(ofKey: key)?.isDerived == true
+    if mayBeDerived, editedKeys[key] == nil, entry.mayBeByPerson {
+      editedKeys[key] = lastIndexes[key] == nil ? entry.record.modRevision : start.next
+    }
+    if isAdmitted || editedKeys[key] != nil {
+      try append(entry)
+    }
+  }
+
+  /// Returns whether a version belongs in the log, regardless of its author. Most writes of a cluster
+  /// do not, so this decodes as little as it can.
+  private mutating func admits(_ record: StoredRecord) -> Bool {
+    guard Self.isObject(record) else { return false }
+    guard ResourceTable.kubernetes.type(ofKey: record.key)?.isDerived == true else { return true }
     if record.value.isEmpty { return !derivedKeys.contains(record.key) }
 
     let owners = ObjectMetadata(record.value)?.owners ?? []
@@ -168,13 +202,15 @@ package struct WriteLog: Sendable {
     return !derivedKeys.contains(record.key)
   }
 
-  /// Whether an object had an owner at some time, and is of a kind that controllers derive.
-  func isDerived(_ key: Bytes) -> Bool { derivedKeys.contains(key) }
+  /// Whether an object had an owner at some time, is of a kind that controllers derive, and no person
+  /// has written it.
+  func isDerived(_ key: Bytes) -> Bool { derivedKeys.contains(key) && editedKeys[key] == nil }
 
   private mutating func append(_ entry: Entry) throws {
     let key = entry.record.key
     // Nodes report their status for ever, and only the last one counts.
-    if let index = lastIndexes[key], let old = entries[index].state?.object,
+    if entry.author.map(ClientName.isHuman) != true, let index = lastIndexes[key],
+      let old = entries[index].state?.object,
       let new = entry.state?.object, PastWrite.content(of: old) == PastWrite.content(of: new)
     {
       entries[index].record.value = entry.record.value
@@ -182,7 +218,7 @@ package struct WriteLog: Sendable {
     }
 
     byteCount += key.count + entry.record.value.count
-    guard byteCount <= RecoveryLimits.undoHistoryBytes else {
+    guard byteCount <= RecoveryLimits.undoHistoryBytes, entries.count < entriesMax else {
       throw SourceFailure(
         "more than \(RecoveryLimits.undoHistoryBytes >> 20) MiB of objects have been written since the start"
           + " of the period; choose a later start, or use recover")

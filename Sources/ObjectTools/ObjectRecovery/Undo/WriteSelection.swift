@@ -13,7 +13,7 @@ package struct WriteSelection: Sendable {
   /// Single objects, and whole kinds as references without a name; nil for all.
   package var objects: [ObjectReference]?
   package var labels: LabelSelector?
-  /// The name of a Helm release.
+  /// The name of a Helm release in `namespace`.
   package var release: ByteString?
 
   package init() {}
@@ -27,18 +27,23 @@ package struct WriteSelection: Sendable {
     author.map { writer?.involves($0) == true } ?? true
   }
 
-  /// Whether the user has named the object of a write or its author, and so need not be guessed at.
-  func singlesOut(_ key: Bytes) -> Bool {
-    author != nil || objects?.contains { !$0.name.isEmpty && $0.key == key } == true
+  func names(_ key: Bytes) -> Bool {
+    objects?.contains { !$0.name.isEmpty && $0.key == key } == true
   }
+
+  /// Whether the user has named the object of a write or its author, and so need not be guessed at.
+  func singlesOut(_ key: Bytes) -> Bool { author != nil || names(key) }
 
   /// Whether the object matches before the write or after it.
   func includesObject(of write: PastWrite) -> Bool {
     includesPlace(of: write)
-      && write.states.contains { object in
-        labels?.matches(object) != false
-          && release.map { HelmRelease.includes(object, in: $0) } != false
-      }
+      && write.states.contains { labels?.matches($0) != false && includesRelease(of: $0) }
+  }
+
+  private func includesRelease(of object: Value) -> Bool {
+    guard let release else { return true }
+    guard let own = HelmRelease(of: object) else { return false }
+    return own.name == release && own.namespace == namespace ?? own.namespace
   }
 
   /// Whether the object has a selected kind, name and namespace.
@@ -50,8 +55,12 @@ package struct WriteSelection: Sendable {
         || selected.name == metadata.string("name")
           && selected.namespace == metadata["namespace"]?.string
     }
+    func isAtHome(_ object: Value) -> Bool {
+      Self.home(of: object, write.type) == namespace
+        || HelmRelease(of: object)?.namespace == namespace
+    }
     return objects?.contains(where: matches) != false
-      && (namespace == nil || write.states.contains { Self.home(of: $0, write.type) == namespace })
+      && (namespace == nil || write.states.contains(where: isAtHome))
   }
 
   /// Returns the namespace that an object is in. A cluster-scoped one can belong to a namespace too.
@@ -59,7 +68,7 @@ package struct WriteSelection: Sendable {
     if type.isNamespaced { return object.string("metadata", "namespace") }
     if type.isA(.namespaces) { return object.string("metadata", "name") }
     let ofClaim = type.isVolume ? object[path: "spec", "claimRef", "namespace"]?.string : nil
-    return ofClaim ?? HelmRelease.namespace(of: object)
+    return ofClaim ?? HelmRelease(of: object)?.namespace
   }
 }
 

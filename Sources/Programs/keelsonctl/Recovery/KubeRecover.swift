@@ -16,8 +16,8 @@ struct KubeRecover: AsyncParsableCommand {
       """,
     discussion: """
       Objects return as they were before their deletion started, with everything that they owned. \
-      A namespace returns with its contents, and a CRD with its custom resources. Events and \
-      Leases are left out. The command shows what it would do, and asks first.
+      A namespace returns with its contents, and a CRD with its custom resources. A deletion \
+      that is still under way is cancelled. Events and Leases are left out. The command shows what it would do, and asks first.
 
       Of several objects with one name, the one that was deleted last returns. Token Secrets do not \
       return with their ServiceAccount, nor Endpoints with their Service, so name them too. For \
@@ -26,8 +26,7 @@ struct KubeRecover: AsyncParsableCommand {
 
       It reads the store's history, and the members' backups if that lacks the objects. \
       The objects are written as they were stored, without admission. If an object \
-      cannot be recovered, the command writes the others, and the exit code is 1. If owners return with \
-      their dependents, restart kube-controller-manager first: the command refuses otherwise.
+      cannot be recovered, the command writes the others, and the exit code is 1.
       """,
     etcdAPINote: """
       With the etcd API, this command reads the backups itself, or those in --backup-target or --snapshot.
@@ -52,14 +51,7 @@ struct KubeRecover: AsyncParsableCommand {
   @Flag(help: "Replace live objects that differ.")
   var overwrite = false
 
-  @Flag(help: "Allow replacements that erase the data of volumes, or unbind them.")
-  var deleteVolumes = false
-
-  @Flag(help: "Allow a CRD to drop fields that its stored objects have.")
-  var dropFields = false
-
-  @Flag(help: "Write even if controllers may then delete these objects, or others.")
-  var force = false
+  @OptionGroup var allowances: RecoveryAllowances
 
   @Flag(help: "With the etcd API: assume that kube-apiserver has the first encryption key.")
   var skipKeyCheck = false
@@ -83,8 +75,7 @@ struct KubeRecover: AsyncParsableCommand {
     var request = RecoveryRequest()
     request.moment = try source.moment()
     request.overwrites = overwrite
-    request.isForced = force
-    request.allowed = Set([.erasedVolume: deleteVolumes, .droppedFields: dropFields])
+    allowances.add(to: &request)
     request.showsContents = diff
 
     let run = RecoveryRun(

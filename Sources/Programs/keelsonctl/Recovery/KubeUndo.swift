@@ -13,16 +13,18 @@ struct KubeUndo: AsyncParsableCommand {
       \(Invocation.kube) undo [options] --since <time> [<kind>[,<kind>] | <kind>/<name> ...]
       """,
     discussion: """
-      The flags select writes, in all namespaces unless you give one. Each object returns to the \
-      state that it had before the first of them: deleted ones come back with their UIDs, changed \
-      ones change back, and created ones are deleted. What Kubernetes has deleted with an object \
-      returns with it. Status, Events, Leases and the pods of controllers are left alone.
+      The flags select writes, in all namespaces unless you give one. Deleted objects come back \
+      with their UIDs, changed fields change back, and created objects are deleted. What Kubernetes \
+      has deleted with an object returns with it, and a deletion that is still under way is cancelled.
+
+      Later edits of other fields stay. So do status, Events, Leases and the pods of controllers. \
+      The writes of operators and other programs are undone only if you name their object or author.
 
       The period starts at --since, or after the state that --at or --revision names. With \
       --snapshot, it starts at the snapshot's end by default.
 
-      The command shows its plan, asks, and writes without admission. It leaves an object that \
-      others have changed since, marks it with !, and exits with 1.
+      The command shows its plan, asks, and writes without admission. It leaves an object whose undone \
+      fields others have changed since, marks it with !, and exits with 1.
 
       It reads the store's history, and the members' backups if the period starts earlier. \
       With the etcd API, --backup-target or --snapshot names other backups.
@@ -51,7 +53,7 @@ struct KubeUndo: AsyncParsableCommand {
   @Option(
     name: [.customShort("n"), .long], valueName: "name",
     help:
-      "Only this namespace, with its volumes and the cluster-scoped objects of its Helm releases.")
+      "Only this namespace, with its volumes and all objects of its Helm releases.")
   var namespace: String?
 
   @Flag(name: [.customShort("A"), .long], help: "All namespaces, which is the default.")
@@ -71,17 +73,10 @@ struct KubeUndo: AsyncParsableCommand {
 
   @OptionGroup var source: SourceOptions
 
-  @Flag(help: "Also undo the objects that others have changed since, and lose those changes.")
+  @Flag(help: "Also undo the fields that others have changed since, and lose those changes.")
   var overwrite = false
 
-  @Flag(help: "Also delete the claims and volumes that were created, with their data.")
-  var deleteVolumes = false
-
-  @Flag(help: "Allow a CRD to drop fields that its stored objects have.")
-  var dropFields = false
-
-  @Flag(help: "Write even if controllers may then delete these objects, or others.")
-  var force = false
+  @OptionGroup var allowances: RecoveryAllowances
 
   @Flag(help: "With the etcd API: assume that kube-apiserver has the first encryption key.")
   var skipKeyCheck = false
@@ -116,8 +111,7 @@ struct KubeUndo: AsyncParsableCommand {
       try since.map(PastMoment.init(since:)) ?? source.moment()
     request.labelSelector = selector.map(ByteString.init)
     request.overwrites = overwrite
-    request.isForced = force
-    request.allowed = Set([.erasedVolume: deleteVolumes, .droppedFields: dropFields])
+    allowances.add(to: &request)
     request.showsContents = diff
 
     let run = RecoveryRun(

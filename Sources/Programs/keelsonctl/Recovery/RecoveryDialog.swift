@@ -68,9 +68,8 @@ struct RecoveryDialog {
       Output.write(styled: Palette.standardOutput.diff(object.difference))
     }
 
-    let deleted = plan.objects.filter { !isUndo || $0.action == .create }
-    for author in Set(deleted.compactMap(\.deletedBy?.description)).sorted() {
-      let titles = deleted.filter { $0.deletedBy?.description == author }.map(\.title)
+    for author in Set(plan.objects.compactMap(\.deletedBy?.description)).sorted() {
+      let titles = plan.objects.filter { $0.deletedBy?.description == author }.map(\.title)
       let objects = titles.count == 1 ? "\(titles[0])" : counted(titles.count, "object")
       Output.write(TerminalText.printable("note: \(author) deleted \(objects)") + "\n")
     }
@@ -103,11 +102,16 @@ struct RecoveryDialog {
 
   private func line(_ object: RecoveryReport.Object) -> String {
     let title = object.title + (object.namespace.map { " in \($0)" } ?? "")
+    func by(_ verb: String) -> String {
+      object.authors.isEmpty ? "" : ", \(verb) by \(object.authors.joined(separator: " and "))"
+    }
     let text =
       switch object.action {
-      case .create: "+ \(title)"
-      case .overwrite: "~ \(title)"
-      case .delete: "- \(title)"
+      case .create: "+ \(title)\(by("deleted"))"
+      case .overwrite where object.cancelsDeletion:
+        "+ \(title)\(by("deleted")): it stops terminating"
+      case .overwrite: "~ \(title)\(by("changed"))"
+      case .delete: "- \(title)\(by("created"))"
       case .unchanged, .keep:
         "= \(title): it has changed, and stays as it is; --overwrite replaces it"
       case .conflict: "! \(title): \(object.reason)"
@@ -144,8 +148,10 @@ struct RecoveryDialog {
       return
         "\(counted(count(.create, .overwrite), "object")) \(mood)recovered, \(present) already present"
     }
+    let cancelled = report.objects.count(where: \.cancelsDeletion)
     return
-      "\(counted(count(.create), "object")) \(mood)recovered, \(count(.overwrite)) changed back, "
+      "\(counted(count(.create) + cancelled, "object")) \(mood)recovered, "
+      + "\(count(.overwrite) - cancelled) changed back, "
       + "\(count(.delete)) deleted, \(present) already as before"
   }
 }

@@ -92,9 +92,22 @@ final class MemberObjectStore: WritableObjectStore {
     -> WriteContext.CommitOutcome
   {
     try access {}
+    // Throwaway objects must stay out of the timeline, whose index is the authors.
+    let author = changes.lease == .none ? author : nil
     return await withCheckedContinuation { continuation in
       context.writes.commit(changes, by: author) { outcome, _ in
         continuation.resume(returning: outcome)
+      }
+    }
+  }
+
+  func grantLease(seconds: Int64) async -> LeaseID? {
+    let member = context.member
+    let lease = member.makeLeaseID()
+    return await withCheckedContinuation { continuation in
+      member.propose(.store(.grantLease(lease, seconds: seconds)), by: member.administrator) {
+        result, _ in
+        continuation.resume(returning: (try? result.get()) == nil ? nil : lease)
       }
     }
   }

@@ -26,16 +26,7 @@ struct ServerRecovery: Sendable {
         olderStates: "to set them up, see docs/operate/set-up-backups.md")
       recovery.openBackups = ownBackups
       var preparation = try await recovery.prepare(from: request.usesBackups ? backups() : .history)
-      for step in preparation.plan.steps {
-        try checkVeto(of: "get", step.reference)
-        if step.changesStore {
-          try checkVeto(of: step.verb, step.reference)
-        }
-      }
-      // The report can show the contents of each object.
-      for step in preparation.plan.steps {
-        try audit?.recordRead("get", step.reference)
-      }
+      try admit(preparation.plan.steps)
       if request.isDryRun || preparation.report.refusal != nil {
         await audit?.finish(failure: nil)
         return preparation.report
@@ -43,6 +34,19 @@ struct ServerRecovery: Sendable {
       return try await execute(&preparation, recovery)
     } catch {
       throw store.failure ?? error as? APIError ?? APIError(422, "Invalid", "\(error)")
+    }
+  }
+
+  private func admit(_ steps: [RecoveryStep]) throws(APIError) {
+    for step in steps {
+      try checkVeto(of: "get", step.reference)
+      if step.changesStore {
+        try checkVeto(of: step.verb, step.reference)
+      }
+    }
+    // The report can show the contents of each object.
+    for step in steps {
+      try audit?.recordRead("get", step.reference)
     }
   }
 
@@ -65,16 +69,32 @@ struct ServerRecovery: Sendable {
   private func execute(_ preparation: inout StoreRecovery.Preparation, _ recovery: StoreRecovery)
     async throws -> RecoveryReport
   {
-    let planned = preparation.plan.steps
-    for step in planned where step.changesStore {
-      try audit?.record(recoveryOf: step, isCommitted: nil)
+    // A deletion that is under way adds steps, and changes their verbs.
+    var announced: [Bytes: RecoveryStep] = [:]
+    func isNew(_ step: RecoveryStep) -> Bool {
+      step.changesStore && announced[step.reference.key + step.verb.utf8] == nil
     }
+    func announce(_ steps: [RecoveryStep]) throws(APIError) {
+      for step in steps {
+        try audit?.record(recoveryOf: step, isCommitted: nil)
+        announced[step.reference.key + step.verb.utf8] = step
+      }
+    }
+    try announce(preparation.plan.steps.filter(isNew))
+
     let outcome: Result<RecoveryReport, any Error>
-    do { outcome = .success(try await recovery.execute(&preparation)) } catch {
-      outcome = .failure(error)
-    }
-    for (step, done) in zip(planned, preparation.plan.steps) where step.changesStore {
-      try audit?.record(recoveryOf: step, isCommitted: done.isCommitted)
+    do {
+      let report = try await recovery.execute(&preparation) { plan in
+        let added = plan.steps.filter(isNew)
+        try admit(added)
+        try announce(added)
+      }
+      outcome = .success(report)
+    } catch { outcome = .failure(error) }
+
+    let committed = Set(preparation.plan.steps.filter(\.isCommitted).map(\.reference.key))
+    for step in announced.values {
+      try audit?.record(recoveryOf: step, isCommitted: committed.contains(step.reference.key))
     }
     await audit?.finish(failure: nil)
     return try outcome.get()

@@ -138,7 +138,8 @@ extension Inspection {
     var changes: [TimelineEntry.Change] = []
     for event in events {
       let key = event.record.key
-      guard key != applied?.parent, let type = table.type(ofKey: key),
+      guard key != applied?.parent, !key.starts(with: RuntimeState.probePrefix),
+        let type = table.type(ofKey: key),
         self.type.map({ $0.storagePath == type.storagePath })
           ?? (showsAll || !ObjectChange.isRoutine(type)),
         let identity = type.identity(ofKey: key),

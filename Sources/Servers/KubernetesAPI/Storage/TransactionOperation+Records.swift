@@ -21,7 +21,9 @@ extension TransactionOperation {
     success.reserveCapacity(changes.writes.count)
     for (key, value) in changes.writes {
       if let value {
-        success.append(.put(PutOperation(key: key, value: try store.encrypted(value, at: key))))
+        var put = PutOperation(key: key, value: try store.encrypted(value, at: key))
+        put.lease = changes.lease
+        success.append(.put(put))
       } else {
         success.append(.deleteRange(DeleteRangeOperation(KeyRange(key))))
       }

@@ -76,9 +76,45 @@ struct PastWriteTests {
     let scale =
       "managedFields: [{manager: script, subresource: scale, fieldsV1: {'f:spec': {'f:a': {}}}}]"
     #expect(writer(plain, bound) == .controller)
-    #expect(writer(bound, plain) == .presumedController)
-    #expect(writer(plain, try object(scale, "spec: {a: 1}")) == .presumedController)
-    #expect(writer(try object(owned, "data: {k: v}"), try object(owned)) == .presumedController)
+    #expect(writer(bound, plain) == .program)
+    #expect(writer(plain, try object(scale, "spec: {a: 1}")) == .program)
+    #expect(writer(try object(owned, "data: {k: v}"), try object(owned)) == .program)
+  }
+
+  @Test("is told from a person's only on evidence, with an author and without one")
+  func programs() throws {
+    func writers(_ manager: ByteString) throws -> [PastWrite.Writer] {
+      let old = try object(managed(by: [manager: "a"]), "spec: {a: 1}")
+      let new = try object(managed(by: [manager: "a"]), "spec: {a: 2}")
+      let account = ChangeAuthor(user: "system:serviceaccount:a:b", manager: manager)
+      return [account, nil].flatMap { author in
+        [(nil, old), (old, new), (new, nil)].map { (from: Value?, to: Value?) in
+          PastWrite(.deployments, from: from, to: to, by: author).writer
+        }
+      }
+    }
+    for manager in ["cert-manager", "OpenAPI-Generator"] as [ByteString] {
+      #expect(try Set(writers(manager)) == [.program])
+    }
+    for manager in ["kubectl-edit", "helm", "argocd-controller"] as [ByteString] {
+      #expect(try Set(writers(manager)) == [.person])
+    }
+  }
+
+  @Test("is found inside a list of which a person owns the rest")
+  func lists() throws {
+    func container(_ manager: ByteString, _ field: ByteString) -> ByteString {
+      "{manager: \(manager), fieldsV1: {'f:containers': {'k:{\"name\":\"c\"}': {'f:\(field)': {}}}}}"
+    }
+    let managers =
+      "managedFields: [\(container("helm", "tty")), \(container("updater", "image"))]" as ByteString
+    let old = try object(managers, "containers: [{name: c, image: a, tty: true}]")
+    #expect(
+      isController(
+        "deployments", old, try object(managers, "containers: [{name: c, image: b, tty: true}]")))
+    #expect(
+      !isController(
+        "deployments", old, try object(managers, "containers: [{name: c, image: a, tty: false}]")))
   }
 
   @Test("does not include the loss of data whose author is unknown")

@@ -1,5 +1,6 @@
 import KeelsonPrimitives
 import KeelsonStoredObjects
+import Testing
 
 @testable import KeelsonAPIMachinery
 @testable import KeelsonDocuments
@@ -16,7 +17,14 @@ final class RecordedCluster: WritableObjectStore, RecordHistory, @unchecked Send
   var operationsMax: Int?
   /// Runs before the next commit, like a concurrent writer.
   var beforeCommit: (() throws -> Void)?
+  /// Stands in for the controllers while a recovery waits.
+  var duringPause: (() throws -> Void)?
+  /// Throwaway objects are not counted.
   private(set) var commitCount = 0
+  /// The keys that were last written with a lease.
+  private(set) var leasedKeys: Set<Bytes> = []
+  /// The goal of the last plan, and the revision at which it was found.
+  private var searched: (RecoveryGoal, Revision)?
   /// All other writes are those of controllers.
   private var authors: [Revision: ChangeAuthor] = [:]
 
@@ -34,7 +42,8 @@ final class RecordedCluster: WritableObjectStore, RecordHistory, @unchecked Send
     return result
   }
 
-  private func attribute<Result>(
+  /// Makes a user's requests, and gives the controllers no time.
+  func attribute<Result>(
     to user: ByteString, _ body: (inout ControlledCluster) throws -> Result
   ) rethrows -> Result {
     let first = cluster.store.revision + 1
@@ -57,14 +66,39 @@ final class RecordedCluster: WritableObjectStore, RecordHistory, @unchecked Send
     let log = try await WriteLog(after: start, of: self)
     var goal = UndoSearch(selection, in: log, served: try await table()).goal
     adjust(&goal)
+    return try await plan(towards: goal)
+  }
+
+  func plan(towards goal: RecoveryGoal) async throws -> RecoveryPlan {
+    searched = (goal, revision)
+    return try await replan(goal)
+  }
+
+  private func replan(_ goal: RecoveryGoal) async throws -> RecoveryPlan {
     let live = try await LiveState(for: goal, in: self, self) { _ in false }
     return RecoveryPlan(from: live, to: goal)
   }
 
+  /// Runs the last plan. The controllers act whenever it waits.
   func execute(_ plan: inout RecoveryPlan) async throws {
-    try await plan.execute(in: self, at: cluster.stamp)
-    try cluster.settle(seconds: 30)
-    try await plan.confirm(in: self)
+    let (goal, revision) = try #require(searched)
+    var execution = RecoveryExecution(
+      of: plan, towards: goal, after: revision, in: live, planner: replan)
+    defer { plan = execution.outcome }
+    try await execution.run()
+  }
+
+  var live: LiveCluster {
+    LiveCluster(store: self, history: self) { [self] in
+      cluster.stamp
+    } pause: { [self] duration in
+      if let duringPause { return try duringPause() }
+      if duration < .seconds(1) {
+        _ = try cluster.step()
+      } else {
+        try cluster.settle(seconds: 30)
+      }
+    }
   }
 
   // MARK: The store
@@ -91,6 +125,7 @@ final class RecordedCluster: WritableObjectStore, RecordHistory, @unchecked Send
       failure.isRequestTooLarge = true
       throw failure
     }
+    guard transaction.lease == .none else { return commit(leased: transaction) }
     let concurrentWrite = beforeCommit.take()
     do { try concurrentWrite?() } catch {
       throw StoreFailure("\(String(describing: error))", isFinal: true)
@@ -110,6 +145,16 @@ final class RecordedCluster: WritableObjectStore, RecordHistory, @unchecked Send
         cluster.store.put(key, value)
       }
       cluster.store.readKinds()
+    }
+    return .written(revision)
+  }
+
+  func grantLease(seconds: Int64) -> LeaseID? { LeaseID(1) }
+
+  private func commit(leased transaction: RecordTransaction) -> WriteOutcome {
+    for (key, value) in transaction.writes {
+      cluster.store.put(key, value)
+      leasedKeys.insert(key)
     }
     return .written(revision)
   }

@@ -6,6 +6,7 @@ import Testing
 @testable import KeelsonObjectRecovery
 @testable import KeelsonRegistry
 @testable import KeelsonSerialization
+import KeelsonStoredObjects
 
 @Suite("The plan of a recovery")
 struct RecoveryPlanTests {
@@ -31,12 +32,13 @@ struct RecoveryPlanTests {
 
   private func plan(
     _ past: [PastObject], live: [PastObject] = [], hasNamespace: Bool = true,
-    overwrites: Bool = false,
+    overwrites: Bool = false, allowed: Set<Harm> = [],
     _ adjust: (inout LiveState) -> Void = { _ in }
   ) throws -> RecoveryPlan {
     var goal = RecoveryGoal(table: .kubernetes, pastTable: .kubernetes)
     goal.targets = past.map { .init(object: $0) }
     goal.overwrites = overwrites
+    goal.allowed = allowed
 
     var state = LiveState()
     for object in (hasNamespace ? [try object("ns/shop")] : []) + live {
@@ -55,12 +57,12 @@ struct RecoveryPlanTests {
       object("cm/content"), object("cm/going"), named, object("cm/other"), object("cm/same"),
     ]
     let live = try [
-      object("cm/content", "", "data: {}"), object("cm/going", terminating),
-      object("cm/named", "", "data: {}"), object("cm/other", uid: "new"), object("cm/same"),
+      object("cm/content", "", "data: {k: v}"), object("cm/going", terminating),
+      object("cm/named", "", "data: {k: v}"), object("cm/other", uid: "new"), object("cm/same"),
     ]
     #expect(
       try plan(past, live: live).steps.map(\.action) == [
-        .keep, .conflict(.isTerminating), .conflict(.hasChanged), .conflict(.nameIsTaken),
+        .keep, .overwrite, .conflict(.hasChanged), .conflict(.nameIsTaken),
         .unchanged,
       ])
     #expect(
@@ -72,29 +74,50 @@ struct RecoveryPlanTests {
     let map = try object("cm/a")
     #expect(try plan([map], hasNamespace: false).conflicts == [.namespaceIsGone("shop")])
     let going = try object("ns/shop", terminating)
+    #expect(try plan([map], live: [going]).conflicts == [.namespaceIsTerminating("shop")])
     #expect(
-      try plan([map, object("ns/shop")], live: [going], overwrites: true).conflicts == [
-        .namespaceIsTerminating, .isEmptying,
+      try plan([map, object("ns/shop")], live: [going]).steps.map(\.returns) == [true, true])
+    #expect(
+      try plan([map, object("ns/shop", uid: "old")], live: [going], overwrites: true).conflicts == [
+        .namespaceIsTerminating("shop"), .isEmptying,
       ])
   }
 
-  @Test("grants no rights in another namespace of the same name")
+  @Test("returns nothing into another namespace of the same name")
   func bindings() throws {
     var past = try [object("cm/a"), object("rolebindings/team")]
     for index in past.indices {
       past[index].namespaceUID = "earlier"
+      past[index].isNamed = true
     }
-    let plan = try plan(past)
-    #expect(plan.lines == ["+ configmap/a", "! rolebinding.rbac.authorization.k8s.io/team"])
-    #expect(plan.conflicts == [.grantsInOtherNamespace])
-    #expect(plan.notices == [.reusedNamespace("shop")])
+    let conflicts = try plan(past, overwrites: true).conflicts
+    #expect(conflicts == [.belongsToOtherNamespace, .belongsToOtherNamespace])
+    #expect(try plan(past, allowed: [.otherNamespace]).conflicts == [])
+  }
+
+  @Test("keeps the status, and makes no update that the API forbids")
+  func updates() throws {
+    func claim(_ size: ByteString, _ labels: ByteString = "{}") throws -> PastObject {
+      try object(
+        "pvc/data", "namespace: shop, labels: \(labels)",
+        "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: \(size)}}}, "
+          + "status: {phase: Bound, capacity: {storage: \(size)}}")
+    }
+    let shrinking = try plan([claim("1Gi")], live: [claim("5Gi")], overwrites: true)
+    let error = "spec.resources.requests.storage: field can not be less than status.capacity"
+    #expect(shrinking.conflicts == [.forbiddenUpdate([error])])
+
+    let growing = try plan([claim("5Gi", "{a: b}")], live: [claim("1Gi")], overwrites: true)
+    let written = try #require(growing.steps[0].object.record.object)
+    #expect(growing.conflicts == [])
+    #expect(written.string("metadata", "labels", "a") == "b")
+    #expect(written.string("status", "capacity", "storage") == "1Gi")
   }
 
   @Test("rejects the dependents of a rejected owner, at any depth")
   func owners() throws {
     let past = try [object("cm/a"), object("cm/b", owner("a")), object("cm/c", owner("b"))]
     #expect(try plan(past).conflicts == [])
-    #expect(try plan(past).ownership.revived.count == 3)
     #expect(
       try plan(past, live: [object("cm/a", uid: "new")]).conflicts == [
         .nameIsTaken, .ownerIsGone("configmap/a"), .ownerIsGone("configmap/b"),

@@ -37,7 +37,7 @@ struct UndoTests {
   func model() async throws {
     let start = try ForecastModel.start().cluster
     var counts: [ByteString: Int] = [:]
-    let seeds = TestSettings.seeds(60, long: 3_000)
+    let seeds = TestSettings.seeds(120, long: 3_000)
     for seed in seeds {
       var model = UndoModel(from: start, seed: seed)
       try await model.run()
@@ -48,7 +48,7 @@ struct UndoTests {
 
     // A single seed, as in a replay, need not reach every kind of step.
     guard seeds.count > 1 else { return }
-    for sign in ["+", "~", "-", "!"] {
+    for sign in ["+", "~", "-", "!", "cancelled", "late", "merged"] {
       #expect(counts[sign, default: 0] > 0, "\(sign)")
     }
   }
@@ -156,7 +156,10 @@ struct UndoTests {
     var plan = try await store.plan(after: start, ann)
     store.beforeCommit = { try edit(settings, "bob's", as: "bob") }
     try await store.execute(&plan)
-    #expect(plan.conflicts == [.changedAgain(by: nil, isDeletion: false)])
+    #expect(
+      plan.conflicts == [
+        isCreated ? .changedAgain(by: nil, isDeletion: false) : .changedField("data.k", by: nil)
+      ])
     #expect(try value(of: settings) == "bob's")
   }
 
@@ -167,7 +170,7 @@ struct UndoTests {
     try edit(settings, "bad", as: "ann")
     try edit(settings, "later", as: "bob")
     let refused = try await store.plan(after: start, ann)
-    #expect(refused.conflicts == [.changedAgain(by: ChangeAuthor(user: "bob"), isDeletion: false)])
+    #expect(refused.conflicts == [.changedField("data.k", by: ChangeAuthor(user: "bob"))])
 
     var plan = try await store.plan(after: start, ann) { $0.overwrites = true }
     try await store.execute(&plan)
@@ -264,7 +267,7 @@ struct UndoTests {
 
     var selection = WriteSelection()
     let notices = try await store.plan(after: start, selection).notices
-    #expect(notices == [.presumedControllerWrites(["configmap/owned in default"])])
+    #expect(notices == [.programWrites(["configmap/owned in default"])])
     selection.objects = [.init(.configMaps, namespace: "default", name: "owned")]
     #expect(try await store.plan(after: start, selection).lines == ["~ configmap/owned"])
   }
@@ -386,60 +389,5 @@ struct UndoTests {
     let log = try await WriteLog(after: start.next, of: store)
     let late = UndoSearch(WriteSelection(), in: log, served: .kubernetes)
     #expect(try await late.widerAccident(before: start.next, in: store)?.start == start)
-  }
-}
-
-@Suite("The reversal of one object's writes")
-struct ReversalTests {
-  private let type = ResourceType.builtIn("deployments")
-
-  private func record(
-    generation: Int, image: ByteString, replicas: Int, by manager: ByteString = "helm"
-  ) throws -> StoredRecord {
-    let object = try yaml(
-      """
-      apiVersion: apps/v1
-      kind: Deployment
-      metadata:
-        {name: web, namespace: shop, uid: u, generation: \(generation), managedFields: [
-          {manager: \(manager), operation: Update, fieldsV1: {"f:spec": {"f:replicas": {}}}}]}
-      spec: {replicas: \(replicas), template: {spec: {containers: [{name: c, image: \(image)}]}}}
-      status: {observedGeneration: \(generation)}
-      """)
-    return StoredRecord(
-      key: type.key(namespace: "shop", name: "web"),
-      value: try ObjectCodec.encodeForStorage(object, type).bytes,
-      modRevision: Revision(Int64(generation)))
-  }
-
-  @Test("keeps the status and an autoscaler's replicas, and raises the generation")
-  func controllers() throws {
-    let good = try record(generation: 1, image: "good", replicas: 2)
-    let bad = try record(generation: 2, image: "bad", replicas: 2)
-    var reversal = Reversal(type, from: good)
-    reversal.followSelected(PastWrite(type, from: good, to: bad, by: nil), to: bad)
-    reversal.catchUp(
-      with: try record(generation: 3, image: "bad", replicas: 5, by: "kube-controller-manager"))
-
-    guard case .write(let value) = reversal.result, let object = StoredValue(value).object else {
-      Issue.record("nothing is written")
-      return
-    }
-    #expect(reversal.interference == nil)
-    #expect(object.list("spec", "template", "spec", "containers").first?["image"] == "good")
-    #expect(object.number("spec", "replicas") == 5)
-    #expect(object.number("metadata", "generation") == 4)
-    #expect(object.number("status", "observedGeneration") == 3)
-    let managers = object.list("metadata", "managedFields").map { $0.string("manager") }
-    #expect(managers == ["helm", "kube-controller-manager"])
-  }
-
-  @Test(
-    "takes the same change by a person's tool for an interference",
-    arguments: ["kubectl-edit", "argocd"] as [ByteString])
-  func people(manager: ByteString) throws {
-    var reversal = Reversal(type, from: try record(generation: 2, image: "bad", replicas: 2))
-    reversal.catchUp(with: try record(generation: 3, image: "bad", replicas: 5, by: manager))
-    #expect(reversal.interference == .changedAgain(by: nil, isDeletion: false))
   }
 }

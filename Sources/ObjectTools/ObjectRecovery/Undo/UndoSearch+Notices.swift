@@ -1,0 +1,87 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonDependencies
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
+internal import KeelsonStoredObjects
+
+/// Names the writes that an undo leaves, so that none is left in silence.
+extension UndoSearch {
+  /// - Parameter left: the first selected write of each object that is left to controllers.
+  /// - Parameter formerOwners: the UIDs of the objects that had pods or other derived objects.
+  func notices(leftToControllers left: [AttributedWrite], formerOwners: Set<ByteString>)
+    -> [RecoveryNotice]
+  {
+    var notices = earlierDeletions().map { RecoveryNotice.omission(.deletionBeganEarlier($0)) }
+    func add(_ writes: [AttributedWrite], _ notice: ([ByteString]) -> RecoveryNotice) {
+      if writes.isEmpty { return }
+      notices.append(notice(Set(writes.map(\.object.fullTitle)).sorted()))
+    }
+
+    let selectedKeys = Set(writes.filter(isSelected).map(\.key))
+    for object in selection.objects ?? []
+    where !object.name.isEmpty && !selectedKeys.contains(object.key) {
+      notices.append(.omission(.noSelectedWrite(object.title)))
+    }
+
+    let requests = writes.filter { write in
+      write.request.map { selection.includes($0.revision) } == true && !write.isConsequence
+        && !isSelected(write) && !isLeftToControllers([write])
+    }
+    let own = requests.filter { selection.includes($0.entry.author) }
+    let unmatchable = own.filter {
+      selection.readsObjects && selection.includesPlace(of: $0.change)
+        && $0.object.record.isEncrypted
+    }
+    add(unmatchable) { .omission(.unmatchable($0)) }
+    add(writes.filter(isLeftAsProgramWork), RecoveryNotice.programWrites)
+    add(writes.filter { isIrreversible($0, selectedKeys) }, RecoveryNotice.irreversibleWrites)
+    add(left, RecoveryNotice.leftToControllers)
+
+    let owners = goal.targets.filter { target in
+      target.reversal?.current == nil && formerOwners.contains(target.object.metadata?.uid ?? "")
+        && target.reversal?.earlier != nil
+    }
+    if !owners.isEmpty {
+      notices.append(.derivedObjectsAreNew(of: owners.map(\.object.fullTitle)))
+    }
+
+    let anonymous = requests.filter {
+      $0.entry.author?.isEtcdClient != false && !selection.includes($0.entry.author)
+        && selection.includesObject(of: $0.change)
+    }
+    add(anonymous) { .writesWithoutAuthor(count: $0.count) }
+
+    // The same accident may reach beyond a namespace, a release or a kind.
+    let nearby = own.filter {
+      selection.author != nil || selection.namespace == nil || !$0.change.type.isNamespaced
+        || selection.includesPlace(of: $0.change)
+    }
+    add(nearby, RecoveryNotice.unselectedObjects)
+    return notices
+  }
+
+  private func isLeftAsProgramWork(_ write: AttributedWrite) -> Bool {
+    guard case .program(let request) = write.cause else { return false }
+    return matches(write, request) && !isSelected(write) && !isLeftToControllers([write])
+  }
+
+  /// - Parameter selectedKeys: their objects return, with the finalizers that a person has removed.
+  private func isIrreversible(_ write: AttributedWrite, _ selectedKeys: Set<Bytes>) -> Bool {
+    guard case .irreversible(let request) = write.cause, matches(write, request) else {
+      return false
+    }
+    return write.change.kind != .finalization || !selectedKeys.contains(write.key)
+  }
+
+  /// Returns the containers whose deletion the period holds only a part of.
+  private func earlierDeletions() -> [ByteString] {
+    let origins = writes.compactMap { write -> Bytes? in
+      guard case .earlierDeletion(let origin) = write.cause, write.change.kind == .deletion,
+        selection.author == nil, selection.includes(write.entry.record.modRevision),
+        selection.includesObject(of: write.change), !isLeftToControllers([write])
+      else { return nil }
+      return origin
+    }
+    return Set(origins.map(goal.pastTable.title)).sorted()
+  }
+}
