@@ -22,6 +22,15 @@ struct HelmRelease: Hashable {
       return
     }
 
+    // Helm does not annotate hooks, but charts give them the recommended label.
+    if annotations["helm.sh/hook"] != nil, !home.isEmpty,
+      let release = object[path: "metadata", "labels", "app.kubernetes.io/instance"]?.string
+    {
+      name = release
+      namespace = home
+      return
+    }
+
     let record = object.string("metadata", "name")
     guard record.hasPrefix(Self.recordPrefix) else { return nil }
     let parts = record.dropFirst(Self.recordPrefix.count).split(separator: ".").map(ByteString.init)

@@ -5,9 +5,7 @@ internal import KeelsonRegistry
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects
 
-/// Gets the controllers of a namespace going again after its termination was cancelled.
-///
-/// They do not repeat a creation that was refused because the namespace was terminating.
+/// Gets workloads going again on the objects that have returned.
 extension LiveCluster {
   /// Their controllers try again when they see any write.
   private static let resuming = ["deployments", "statefulsets", "services"].map(
@@ -16,7 +14,9 @@ extension LiveCluster {
   private static let expecting = ["replicasets", "replicationcontrollers", "daemonsets", "jobs"]
     .map(ResourceType.builtIn)
 
-  /// Writes those objects again as they are. Returns whether that has deleted some for a moment.
+  /// Writes those objects again as they are, after their namespace's termination was cancelled. Their
+  /// controllers do not repeat a creation that was refused because of it.
+  /// - Returns: whether that has deleted some for a moment.
   func resumeWorkloads(in namespace: ByteString) async throws -> Bool {
     var podCounts: [ByteString: Int64] = [:]
     try await store.forEach(below: ResourceType.pods.prefix(namespace: namespace)) { pod in
@@ -45,6 +45,38 @@ extension LiveCluster {
       }
     }
     return hasDeleted
+  }
+
+  /// Deletes the pods that use a replaced claim, because a kubelet never changes a pod's volumes.
+  /// - Returns: those that stay, because no controller would create them again.
+  func restartPods(using claim: PastObject) async throws -> [PastObject] {
+    var pods: [PastObject] = []
+    try await store.forEach(below: ResourceType.pods.prefix(namespace: claim.namespace)) { record in
+      guard !record.isTerminating, let pod = record.object,
+        !["Succeeded", "Failed"].contains(pod.string("status", "phase")),
+        pod.list("spec", "volumes").contains(where: {
+          $0.string("persistentVolumeClaim", "claimName") == claim.name
+        })
+      else { return }
+      pods.append(PastObject(record, of: .pods))
+    }
+
+    var staying: [PastObject] = []
+    for pod in pods {
+      if pod.metadata?.owners.isEmpty == false, try await delete(pod, in: store) { continue }
+      staying.append(pod)
+    }
+    return staying
+  }
+
+  private func delete(_ object: PastObject, in store: some WritableObjectStore) async throws -> Bool
+  {
+    var deletion = ObjectDeletion(in: store) { [seconds = stamp().seconds] in seconds }
+    deletion.skipsPolicies = true
+    let outcome = try await deletion.delete(
+      object.type, namespace: object.namespace, name: object.name)
+    if case .rejected = outcome { return false }
+    return true
   }
 
   private static func wantedPods(of workload: Value, _ type: ResourceType) -> Int64 {

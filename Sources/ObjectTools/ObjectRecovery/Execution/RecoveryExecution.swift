@@ -122,6 +122,11 @@ package struct RecoveryExecution {
 
   private mutating func finish(reopening namespaces: [PastObject]) async throws {
     let steps = outcome.steps.filter(\.isCommitted)
+    for claim in steps where claim.replacesClaim {
+      let staying = try await cluster.restartPods(using: claim.object)
+      notices += staying.map { .omission(.podKeepsVolume($0.fullTitle)) }
+    }
+
     var needsEviction = eviction == nil && steps.contains(where: \.isRevived)
     for namespace in namespaces where steps.contains(where: { $0.key == namespace.key }) {
       needsEviction = try await cluster.resumeWorkloads(in: namespace.name) || needsEviction

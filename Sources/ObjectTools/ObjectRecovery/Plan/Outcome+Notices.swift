@@ -14,8 +14,10 @@ extension Outcome {
     }
     notices += undecryptable.map { .omission(.undecryptable($0.fullTitle)) }
     notices += versionNotices()
-    notices += written.filter(\.type.isVolume).flatMap(notices(aboutVolume:))
+    notices += steps.filter { $0.type.isVolume && ($0.isWritten || $0.action == .unchanged) }
+      .flatMap(notices(aboutVolume:))
     notices += steps.compactMap(notice(aboutClaim:))
+    notices += written.filter(\.replacesClaim).map { .podsAreDeleted(using: $0.object.fullTitle) }
     notices += steps.compactMap(pendingDeletion)
     notices += steps.compactMap(overruledFields)
     let finalized = written.filter { $0.returns && !$0.object.operatorFinalizers.isEmpty }
@@ -81,6 +83,7 @@ extension Outcome {
       let hasClaim = Volume(step.object.record)?.hasLastingClaim(among: records, after) == true
       notices.append(.volumeIsRetained(step.title, formerPolicy: policy, hasClaim: hasClaim))
     }
+    guard step.isWritten else { return notices }
 
     let mayBeErased =
       Volume(step.live).map { !$0.isRetained && !$0.isBound } ?? (step.formerReclaimPolicy != nil)

@@ -13,6 +13,7 @@ package enum RecoveryNotice: Hashable, Sendable {
     case noSelectedWrite(ByteString)
     case unprovenEviction(ByteString)
     case deletionsGoOn
+    case podKeepsVolume(ByteString)
     case gap(ByteString)
 
     case volumeMayBeErased(ByteString)
@@ -36,6 +37,7 @@ package enum RecoveryNotice: Hashable, Sendable {
 
   case volumeIsRetained(ByteString, formerPolicy: ByteString, hasClaim: Bool)
   case volumeWithoutData(ByteString)
+  case podsAreDeleted(using: ByteString)
   case claimStaysPending(volume: ByteString)
   case volumeIsUnbound(ByteString, phase: ByteString)
 
@@ -85,6 +87,8 @@ package enum RecoveryNotice: Hashable, Sendable {
       "\(volume) gets the reclaim policy Retain; keep that, because it has no lasting claim"
     case .volumeWithoutData(let volume):
       "only the object of \(volume) is recovered; check that its data still exists"
+    case .podsAreDeleted(let claim):
+      "the pods that use \(claim) are deleted, so that their controllers start them on its old volume"
     case .claimStaysPending(let volume): "\(volume) does not exist, so the claim stays Pending"
     case .volumeIsUnbound(let volume, let phase):
       "\(volume) is \(phase); check that it is bound again"
@@ -137,6 +141,8 @@ extension RecoveryNotice.Omission {
     case .unprovenEviction(let reason):
       "kube-controller-manager may still take the recovered objects for deleted, and delete their "
         + "dependents, because \(reason). Restart it"
+    case .podKeepsVolume(let pod):
+      "\(pod) still uses the volume of the replaced claim, which may be erased; create that pod again"
     case .deletionsGoOn:
       "controllers are still deleting objects that depend on the recovered ones; repeat the command"
     case .unmatchable(let objects):

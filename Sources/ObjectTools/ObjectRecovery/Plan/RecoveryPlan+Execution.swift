@@ -118,7 +118,10 @@ extension RecoveryPlan {
           }
         guard let changes else { break }
 
-        if case .written(let revision) = try await store.commit(oversized: changes) {
+        let replaced = indexes.filter { steps[$0].isReplacement && steps[$0].live != nil }
+        let outcome = try await Self.commit(
+          changes, replacing: Set(replaced.map { steps[$0].key }), to: store)
+        if case .written(let revision) = outcome {
           noteCommit(of: indexes, at: revision)
           break
         }
@@ -126,6 +129,31 @@ extension RecoveryPlan {
         try await reread(indexes, in: store, givesUp: attempt == Self.attemptsMax)
       }
     }
+  }
+
+  /// Deletes each replaced object before its successor is written. The garbage collector would take
+  /// a single write for an update, and never delete the dependents of the replaced UID.
+  private static func commit(
+    _ changes: RecordTransaction, replacing keys: Set<Bytes>, to store: any WritableObjectStore
+  ) async throws -> WriteOutcome {
+    if keys.isEmpty { return try await store.commit(oversized: changes) }
+    var batch = changes
+    batch.isBatch = true
+    batch.writes = changes.writes.flatMap { keys.contains($0.key) ? [($0.key, nil), $0] : [$0] }
+    do throws(StoreFailure) { return try await store.commit(batch) } catch {
+      guard error.isRequestTooLarge else { throw error }
+    }
+
+    // etcd has no batches.
+    var removal = changes
+    removal.writes = changes.writes.filter { keys.contains($0.key) }.map { ($0.key, nil) }
+    let outcome = try await store.commit(removal)
+    guard case .written = outcome else { return outcome }
+    var rest = changes
+    rest.conditions = changes.conditions.map {
+      keys.contains($0.key) ? ($0.key, .changed(at: .zero)) : $0
+    }
+    return try await store.commit(rest)
   }
 
   private mutating func noteCommit(of indexes: [Int], at revision: Revision) {
@@ -209,8 +237,8 @@ extension RecoveryPlan {
       let planned = steps[index]
       var step = planned
       step.live = records[step.key]
-      // The plan itself has caused this deletion, so a conflict would leave neither version.
-      let wasCollected = (planned.mayBeCollected || planned.isCancellation) && step.live == nil
+      // A conflict would leave neither version, after a deletion that the plan causes or expects.
+      let wasCollected = (planned.mayBeCollected || planned.returns) && step.live == nil
       if planned.mayBeCollected, planned.mustStayLive, !planned.isGone, step.isGone {
         add([.omission(.collectedBeforeOverwrite(planned.object.fullTitle))])
       }

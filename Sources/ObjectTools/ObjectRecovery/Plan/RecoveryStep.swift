@@ -63,6 +63,7 @@ package struct RecoveryStep: Sendable {
   var returns: Bool { isRevived || isCancellation }
   /// Whether it overwrites another object of its name, which controllers take for a deletion.
   var isReplacement: Bool { action == .overwrite && isRevived }
+  var replacesClaim: Bool { isReplacement && type.isA(.persistentVolumeClaims) }
   /// Whether deleting the live object loses dependents or contents that its overwrite would keep.
   var mustStayLive: Bool { action == .overwrite && (!isReplacement || object.isContainer) }
   /// Whether the live object ends, or may end because it cannot be decoded.

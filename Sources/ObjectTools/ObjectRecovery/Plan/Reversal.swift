@@ -218,13 +218,13 @@ struct Reversal: Sendable {
       ? .unwritable(.unknownFields(earlier.modRevision)) : writing(latest.value)
   }
 
-  /// Whether the fields that an undo has changed from `before` to `written` still have those values.
+  /// Whether no field that an undo has changed from `before` to `written` has its undone value again.
   func isKept(from before: StoredRecord?, to written: StoredRecord, by live: StoredRecord?) -> Bool
   {
     guard let undo = PastUpdate(type, from: before?.object, to: written.object),
       let now = live?.object.map(PastWrite.content)
     else { return true }
-    let repeated = FieldMerge(resolve: \.new).merging(
+    let repeated = FieldMerge { $0.collides ? $0.target : $0.new }.merging(
       from: PastWrite.content(of: undo.current), to: PastWrite.content(of: undo.wanted), into: now,
       ValueSchema(schema))
     return repeated == now

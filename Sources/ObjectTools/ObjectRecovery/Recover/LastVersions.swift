@@ -19,11 +19,25 @@ struct LastVersions {
 
   init(of keys: [Bytes], in source: some RecordHistory) async throws {
     if keys.isEmpty { return }
+    var removal: [Bytes: (record: StoredRecord, revision: Revision, earlier: Deletion?)] = [:]
     compacted = try await source.forEachVersion(of: keys) {
       let version = $0.record
+      // A recovery removes the object that it replaces one revision earlier. That is no deletion.
+      if let last = removal.removeValue(forKey: version.key),
+        last.revision.next == version.modRevision,
+        Self.isRecovery(version, replacing: last.record, after: last.earlier)
+      {
+        deleted[version.key] = last.earlier
+      }
+      if version.value.isEmpty, let record = alive[version.key] {
+        removal[version.key] = (record, version.modRevision, deleted[version.key])
+      }
+
       let isAlive =
         !version.value.isEmpty && !version.isTerminating && !HelmRelease.isUninstalling(version)
-      if let record = alive[version.key], !isAlive || isSuccessor(version, of: record) {
+      if let record = alive[version.key],
+        !isAlive || isSuccessor(version, of: record)
+      {
         deleted[version.key] = Deletion(
           record: record, lastRevision: Revision(version.modRevision.rawValue - 1),
           author: $0.author)
@@ -35,10 +49,17 @@ struct LastVersions {
   /// Whether a write puts a newer object in the place of another, as an atomic apply does, or a
   /// mirror that has missed the deletion. A recovery puts an older one there.
   private func isSuccessor(_ new: StoredRecord, of old: StoredRecord) -> Bool {
-    guard !Self.isSame(old, as: new), !hasDeletion(of: new), let before = old.creation,
-      let after = new.creation
-    else { return false }
-    return before <= after
+    !Self.isSame(old, as: new) && old.creation != nil && new.creation != nil
+      && !Self.isRecovery(new, replacing: old, after: deleted[new.key])
+  }
+
+  private static func isRecovery(
+    _ new: StoredRecord, replacing old: StoredRecord, after deletion: Deletion?
+  ) -> Bool {
+    guard !isSame(old, as: new) else { return false }
+    if isSame(deletion?.record, as: new) { return true }
+    guard let before = old.creation, let after = new.creation else { return false }
+    return after < before
   }
 
   /// Whether the object of a record exists, and not only another one with its name.

@@ -33,7 +33,7 @@ extension UndoSearch {
         && $0.object.record.isEncrypted
     }
     add(unmatchable) { .omission(.unmatchable($0)) }
-    add(writes.filter(isLeftAsProgramWork), RecoveryNotice.programWrites)
+    add(writes.filter { isLeftAsProgramWork($0, selectedKeys) }, RecoveryNotice.programWrites)
     add(writes.filter { isIrreversible($0, selectedKeys) }, RecoveryNotice.irreversibleWrites)
     add(left, RecoveryNotice.leftToControllers)
 
@@ -51,18 +51,26 @@ extension UndoSearch {
     }
     add(anonymous) { .writesWithoutAuthor(count: $0.count) }
 
+    let trails = Dictionary(grouping: own, by: \.key)
+    let cameAndWent = Set(
+      trails.filter { $1.first?.old == nil && $1.last?.change.kind == .deletion }.keys)
     // The same accident may reach beyond a namespace, a release or a kind.
     let nearby = own.filter {
       selection.author != nil || selection.namespace == nil || !$0.change.type.isNamespaced
         || selection.includesPlace(of: $0.change)
     }
-    add(nearby, RecoveryNotice.unselectedObjects)
+    add(nearby.filter { !cameAndWent.contains($0.key) }, RecoveryNotice.unselectedObjects)
     return notices
   }
 
-  private func isLeftAsProgramWork(_ write: AttributedWrite) -> Bool {
-    guard case .program(let request) = write.cause else { return false }
-    return matches(write, request) && !isSelected(write) && !isLeftToControllers([write])
+  /// - Parameter selectedKeys: the plan shows what becomes of their objects, and of their dependents.
+  private func isLeftAsProgramWork(_ write: AttributedWrite, _ selectedKeys: Set<Bytes>) -> Bool {
+    guard case .program(let request) = write.cause, !selectedKeys.contains(write.key),
+      matches(write, request), !isLeftToControllers([write])
+    else { return false }
+    guard goal.controllerMade.contains(write.key) else { return true }
+    let owners = DependencyNode(write.object.record, goal.pastTable)?.owners.compactMap(\.key)
+    return selectedKeys.isDisjoint(with: owners ?? [])
   }
 
   /// - Parameter selectedKeys: their objects return, with the finalizers that a person has removed.

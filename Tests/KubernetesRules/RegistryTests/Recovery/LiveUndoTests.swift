@@ -140,6 +140,11 @@ struct LiveUndoTests {
     #expect(try await store.plan(after: start, selection).lines == ["- configmap/shop"])
 
     try core("Namespace", "shop")
+    let hook: ByteString =
+      "annotations: {helm.sh/hook: x}, labels: {app.kubernetes.io/instance: web}"
+    try core("Secret", "hook, namespace: shop, \(hook)", as: "ann")
+    #expect(try await store.plan(after: start, selection).lines.last == "- secret/hook")
+
     try core("Secret", "sh.helm.release.v1.web.v1, namespace: shop", as: "ann")
     selection.release = nil
     var selective = try await WriteLog(ofCRDsAfter: start, in: store)
@@ -168,6 +173,59 @@ struct LiveUndoTests {
     var named = WriteSelection()
     named.objects = [.init(.serviceAccounts, namespace: "default", name: "ci")]
     #expect(try await store.plan(after: start, named).lines == ["+ serviceaccount/ci"])
+  }
+
+  @Test("deletes a replaced object before the old one returns", arguments: [nil, 128] as [Int?])
+  func replacement(operationsMax: Int?) async throws {
+    store.operationsMax = operationsMax
+    let old = try core("ConfigMap", "map")
+    let start = store.revision
+    try delete(old)
+    try core("ConfigMap", "map", as: "ann")
+
+    let end = store.revision
+    try await undo(after: start)
+    let key = ResourceType.configMaps.key(namespace: "default", name: "map")
+    let versions = store.cluster.store.history.filter { $0.key == key && $0.modRevision > end }
+    #expect(versions.map(\.uid) == [nil, old.string("metadata", "uid")])
+
+    // A repeated `recover` must not take that for the last deletion.
+    let last = try await LastVersions(of: [key], in: store)
+    #expect(last.deleted[key]?.record.uid == old.string("metadata", "uid"))
+  }
+
+  @Test("restarts the pods of a replaced claim, and fails for one that has no controller")
+  func mountedClaim() async throws {
+    let spec: ByteString =
+      "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}"
+    let old = try core("PersistentVolumeClaim", "data", spec)
+    let owner = ControlledCluster.reference(to: try core("ConfigMap", "owner"))
+    let start = store.revision
+    try delete(old)
+    try core("PersistentVolumeClaim", "data", spec, as: "ann")
+    let pods = try ["bare", "owned, ownerReferences: [\(owner.jsonText)]"].map {
+      (name: ByteString) in
+      try core(
+        "Pod", name,
+        "spec: {containers: [{name: c, image: i}], volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]}",
+        as: "bob")
+    }
+
+    var plan = try await store.plan(after: start, WriteSelection(author: "ann")) {
+      $0.allowed = [.erasedVolume]
+    }
+    try await store.execute(&plan)
+    #expect(try pods.map(isLiving) == [true, false])
+    #expect(plan.notices.contains(.omission(.podKeepsVolume("pod/bare in default"))))
+  }
+
+  @Test("fails only if an undone value comes back", arguments: ["bad", "third"] as [ByteString])
+  func laterWrite(value: ByteString) async throws {
+    let map = try core("ConfigMap", "map", "data: {k: good}")
+    let start = store.revision
+    try patch(map, #"{"data": {"k": "bad"}}"#)
+    store.duringPause = { try patch(map, #"{"data": {"k": "\#(value)"}}"#, as: robot) }
+    #expect(try await undo(after: start).conflicts == (value == "bad" ? [.changedAfterwards] : []))
   }
 
   @Test("does not end the hold of volumes")
