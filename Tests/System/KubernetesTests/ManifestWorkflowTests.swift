@@ -78,7 +78,9 @@ struct ManifestWorkflowTests {
 
   @Test(
     "public charts with hooks leave the same objects as with Helm", .release,
-    .enabled(if: TestSettings.dataFolder("charts/hooks") != nil, "\(TestSettings.dataReason)"))
+    .enabled(
+      if: TestSettings.dataFolder("charts/hooks").map(FileManager.default.fileExists) == true,
+      "\(TestSettings.dataReason)"))
   func publicCharts() async throws {
     let folder = try #require(TestSettings.dataFolder("charts/hooks"))
     let charts = try FileManager.default.contentsOfDirectory(atPath: folder).sorted()

@@ -82,6 +82,8 @@ class Hooks(Sets):
         self.apply(release("1", "post-upgrade"))
         command = self.begin(release("2", "post-upgrade"), "--wait", "--rollback-on-failure")
         os.kill(command.pid, signal.SIGSTOP)
+        # A user's requests take turns, so this one outlasts any that the command has just sent.
+        self.member.get("/apis/keelson.dev/v1/apply?view=sets")
         self.member.must("DELETE", f"{JOBS}/migrate?propagationPolicy=Background")
         etcd = f"--endpoints={self.member.endpoint}"
         control("compaction", str(json.loads(control("put", "mark", "x", "-w=json", etcd))["header"]["revision"]), etcd)

@@ -247,7 +247,9 @@ class Releases(Case):
         self.apply(manifest("Order", "theirs", "team", note="n"), query="")
         wide["spec"]["versions"][0]["served"] = False
         self.apply(wide, query="applySet=shop")
-        assert "orders.example.test" not in actions(self.roll_back(1))
+        status, refusal = apply(self.member, [], f"{SET}&rollbackTo=1")
+        self.assertEqual((status, [error["harm"] for error in refusal["errors"]]), (409, ["drop-fields"]))
+        assert "orders.example.test" not in actions(self.roll_back(1, more="&leaveCRDs=true"))
         deletion = "applySet=shop&delete=true"
         assert self.apply(query=deletion + "&pruneContents=true&dryRun=All")["summary"]["pruned"] == 3
         response = self.apply(query=deletion)
