@@ -41,7 +41,7 @@ struct BackupReportTests {
   func recoveries(seed: UInt64) async throws {
     try await runPythonTests(
       "backups/recovery_model",
-      environment: ["SEED": "\(seed)", "ROUNDS": TestSettings.size("4", long: "12")],
+      environment: ["SEED": "\(seed)", "ROUNDS": TestSettings.size("8", long: "12")],
       replay: TestSettings.replay(seed: seed, filter: "BackupReportTests/recoveries"))
   }
 }

@@ -15,4 +15,18 @@ struct UndoCommandTests {
     .release,
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
   func helm() async throws { try await runPythonTests("backups/undo_helm") }
+
+  @Test(
+    "takes back deletions that kube-controller-manager is at, without its restart", .release,
+    .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
+  func live() async throws { try await runPythonTests("accidents/live_undo", ["Accidents"]) }
+
+  @Test(
+    "brings a namespace and its volumes back at any moment of its deletion", .release,
+    .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)),
+    arguments: TestSettings.seeds(1, long: 1))
+  func moments(seed: UInt64) async throws {
+    let environment = ["SEED": "\(seed)", "MOMENTS": TestSettings.isLong ? "40" : "3"]
+    try await runPythonTests("accidents/live_undo", ["Moments"], environment: environment)
+  }
 }

@@ -16,6 +16,7 @@ from harness import PROGRAMS, Case, Member, Word, encryption, must_run, named, r
 from recovery_oracle import KINDS, History, Key, State, contents, family, is_alive, owners, survivors, uid
 
 NAMESPACES = ["red", "blue"]
+ALLOWANCES = ["--force", "--delete-volumes", "--into-new-namespace"]
 FINALIZER = "example.test/hold"
 BACKUPS = "/apis/keelson.dev/v1/backups"
 OBJECT_LINE = re.compile(r"^([+~=!]) ([a-z]+)[a-z0-9.]*/([\w.-]+)(?: in (\w+))?(?:: (.*))?$", re.MULTILINE)
@@ -183,7 +184,7 @@ class RecoveryModel(Case):
         route = self.random.choice(["etcd", "member", "snapshot", "target", "backups"])
         is_archived = route in ("target", "backups")
         since = self.history.first if is_archived else self.compacted
-        words = self.route(route) + self.random.choice([[], [], ["--overwrite"], ["--overwrite", "--force", "--delete-volumes"]])
+        words = self.route(route) + self.random.choice([[], [], ["--overwrite"], ["--overwrite", *ALLOWANCES]])
 
         if self.random.random() < 0.25:
             revision = self.random.randint(since, self.history.last)
@@ -217,12 +218,14 @@ class RecoveryModel(Case):
     def expected_mark(self, key: Key, request: Request, before: State, planned: State) -> str | None:
         past = self.history.states[request.revisions[key]]
         live, overwrites = before.get(key), "--overwrite" in request.words
-        if live == past[key]:
+        is_same = live and uid(live) == uid(past[key])
+        if is_same and (contents(live), owners(live)) == (contents(past[key]), owners(past[key])):
             return None
-        if live and not overwrites:
-            return "=" if is_alive(live) and uid(live) == uid(past[key]) and key not in request.named else "!"
+        is_cancelled = is_same and not is_alive(live)
+        if live and not overwrites and not is_cancelled:
+            return "=" if is_same and key not in request.named else "!"
 
-        is_terminating = key.kind == "namespace" and live and not is_alive(live)
+        is_terminating = key.kind == "namespace" and live and not is_alive(live) and not is_same
         lacks_namespace = key.namespace and not is_alive(planned.get(key.container))
         lacks_owner = owners(past[key]) and not owners(past[key]) & {uid(item) for item in planned.values()}
         if is_terminating or lacks_namespace or lacks_owner:
@@ -230,12 +233,10 @@ class RecoveryModel(Case):
         if key in survivors(before) - survivors(planned | {key: past[key]}):
             return "!"
 
-        if key.namespace and key not in request.named:
-            selected = self.history.states[request.revisions.get(key.container, request.revisions[key])]
-            own, wanted, present = (uid(state.get(key.container)) for state in [past, selected, planned])
-            if own != present and (own != wanted or key.kind == "rolebinding" and not overwrites):
-                return "!"
-        return "~" if live else "+"
+        is_other_namespace = key.namespace and uid(past.get(key.container)) != uid(planned.get(key.container))
+        if is_other_namespace and not is_same and "--into-new-namespace" not in request.words:
+            return "!"
+        return "~" if live and not is_cancelled else "+"
 
     def check_plan(self, request: Request, report: Report, before: State) -> State:
         """Returns the state that the reported writes lead to."""

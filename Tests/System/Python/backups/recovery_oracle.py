@@ -56,10 +56,10 @@ def is_alive(item: Object | None) -> bool:
 
 
 def contents(item: Object | None) -> Object | None:
-    """Leaves out what the garbage collector changes when one of several owners is gone."""
+    """Leaves out what the garbage collector changes when one of several owners is gone, and what counts updates."""
     if item is None:
         return None
-    metadata = {name: value for name, value in item["metadata"].items() if name not in ("ownerReferences", "managedFields")}
+    metadata = {name: value for name, value in item["metadata"].items() if name not in ("ownerReferences", "managedFields", "generation")}
     return item | {"metadata": metadata}
 
 
@@ -104,9 +104,11 @@ class History:
         for revision in range(since, self.last):
             for key, old in self.states[revision].items():
                 new = self.states[revision + 1].get(key)
+                # A replacement has a removal and a creation.
+                new = new or self.states.get(revision + 2, {}).get(key)
                 if is_alive(old) and not is_alive(new):
                     found[key] = revision
-                elif new and uid(new) != uid(old):
+                elif new and (uid(new) != uid(old) or key not in self.states[revision + 1]):
                     # Whether this counts as a deletion depends on the creation times, which no seed fixes.
                     found.pop(key, None)
         return found

@@ -294,24 +294,12 @@ class Reports(Case):
         owner = member.create(MAPS, named("owner"))
         member.create(SECRETS, owned("db", owner))
         self.control("snapshot", "save", self.folder / "old.db")
-        lease = {"holderIdentity": "first", "leaseDurationSeconds": 3600, "renewTime": "2200-01-01T00:00:00.000000Z"}
-        member.create(LEASES, named("kube-controller-manager", spec=lease))
         member.must("DELETE", MAPS + "/owner")
-        # The member's own collector may not have seen the Lease yet.
-        self.assertIn(member.status(SECRETS + "/db", "DELETE"), (200, 404))
+        until(lambda: member.status(SECRETS + "/db") == 404, "the garbage collector")
 
         recover = ["kube", "recover", "configmap/owner", "--yes"]
         self.assertIn("! secret/db in default is gone too", self.control(*recover, "--dry-run", code=1))
-        self.assertIn("kube-controller-manager remembers", self.control(*recover, keys, code=1))
-        self.assertEqual(member.status(MAPS + "/owner"), 404)
-        self.control(*recover, keys, "--force", "--dry-run")
-        earlier = self.control(*recover, keys, "--dry-run", "--revision", owner["metadata"]["resourceVersion"])
-        self.assertIn("warning: restart kube-controller-manager", earlier)
-        # Without the keys, the Secret may be a dependent, which a second command would recover.
-        self.assertIn("kube-controller-manager remembers", self.control(*recover, code=1))
-        self.control(*recover, "--force", code=1)
-        self.assertIn("kube-controller-manager remembers", self.control(*recover, keys, code=1))
-        member.must("PATCH", LEASES + "/kube-controller-manager", {"spec": {"holderIdentity": "second"}})
+        self.control(*recover, code=1)
         self.assertIn("1 object recovered", self.control(*recover, keys))
 
         member.create(SECRETS, named("parent"))
@@ -361,7 +349,7 @@ class Reports(Case):
         member.must("PATCH", crd, {"spec": {"versions": [second]}})
         self.assertIn("has dropped the version v1", self.control("kube", "recover", "widget/old", "--yes", code=1))
         flags = ["--overwrite", "--yes", "--revision", created["metadata"]["resourceVersion"]]
-        self.assertIn("lacks the version v2", self.control("kube", "recover", "crd/widgets.example.test", *flags, code=1))
+        self.assertIn("would lose the version v2", self.control("kube", "recover", "crd/widgets.example.test", *flags, code=1))
         self.assertEqual(member.get("/apis/example.test/v2/widgets")["items"], [])
 
     def test_recovery_of_a_name_that_was_used_again(self) -> None:
@@ -462,13 +450,13 @@ class Reports(Case):
         member.must("DELETE", team)
         until(lambda: member.status(team) == 404, "the deletion")
         install("new")
-        self.assertIn("it would grant rights", self.control("kube", "recover", "rolebindings", "--all", "-A", "--yes", code=1))
+        self.assertIn("may be another tenant's", self.control("kube", "recover", "rolebindings", "--all", "-A", "--yes", code=1))
         metadata = {"name": "token", "annotations": {"kubernetes.io/service-account.name": "robot"}}
         member.create(f"{team}/secrets", {"metadata": metadata, "type": "kubernetes.io/service-account-token"})
         until(lambda: "data" in member.get(f"{team}/secrets/token"), "the token")
 
         recover = ["kube", "recover", "namespace/team", "--yes"]
-        self.assertIn("former in team: it would grant rights", self.control(*recover, keys, "--dry-run", code=1))
+        self.assertIn("former in team: it belonged to another namespace", self.control(*recover, keys, "--dry-run", code=1))
         self.assertIn("persistentvolume/new with its data, secret/token in team", self.control(*recover, keys, "--overwrite", code=1))
         self.assertIn("encrypted objects, which only", self.control(*recover, "--overwrite", code=1))
         self.assertEqual(member.get(f"{team}/persistentvolumeclaims/data")["spec"]["volumeName"], "new")

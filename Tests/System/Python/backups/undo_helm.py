@@ -31,20 +31,11 @@ class Accidents(MirrorCase):
             PEERS / "kubernetes/bin/kube-apiserver", *files.flags(port, url), "--endpoint-reconciler-type=none",
             "--etcd-compaction-interval=0")
         process.wait_until(lambda: self.admin.status("/readyz") == 200, interval=0.5)
-        self.start_manager()
-
-    def start_manager(self):
-        self.manager = self.start(
+        manager = self.start(
             PEERS / "kubernetes/bin/kube-controller-manager", self.kubeconfig, "--secure-port=0",
             "--controllers=deployment,replicaset,namespace,garbagecollector,serviceaccount,endpoint,endpointslice",
             "--leader-elect-lease-duration=90s", "--leader-elect-renew-deadline=60s")
-        self.manager.wait_until(lambda: self.admin.status(LEASE) == 200, interval=0.2)
-
-    def restart_manager(self):
-        self.manager.kill()
-        # The next manager would otherwise wait until the Lease expires.
-        self.admin.must("DELETE", LEASE)
-        self.start_manager()
+        manager.wait_until(lambda: self.admin.status(LEASE) == 200, interval=0.2)
 
     def helm(self, *words):
         folders = {f"HELM_{name}_HOME": str(self.folder / "helm") for name in ("CACHE", "CONFIG", "DATA")}
@@ -67,7 +58,7 @@ class Accidents(MirrorCase):
 
         until(is_rolled_out, f"a pod of {image}", interval=0.2)
 
-    def undo(self, accident, *selection, needs_restart):
+    def undo(self, accident, *selection):
         before = self.state()
         since = self.now()
         accident()
@@ -75,10 +66,6 @@ class Accidents(MirrorCase):
 
         command = [KEELSONCTL, self.source, "kube", "undo", f"--since={since}", *selection, *self.history, "--yes"]
         result = run(*command)
-        if needs_restart:
-            self.assertIn("Restart it", result.stderr)
-            self.restart_manager()
-            result = run(*command)
         self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
         self.assertEqual(self.state(), before)
         self.assertEqual(self.admin.status(POLICY), 404)
@@ -112,16 +99,16 @@ class Accidents(MirrorCase):
     def check_accidents(self):
         self.helm("install", "web", CHART, "--create-namespace")
         self.await_image("storefront:1")
-        self.undo(self.uninstall, "--release=web", needs_restart=True)
-        self.undo(self.remove_all, "-n", "shop", needs_restart=True)
-        output = self.undo(lambda: self.helm("upgrade", "web", CHART, "--set=denyAll=true"), needs_restart=False)
-        self.assertIn("- networkpolicy.networking.k8s.io/deny-all in shop\n", output)
+        self.undo(self.uninstall, "--release=web")
+        self.undo(self.remove_all, "-n", "shop")
+        output = self.undo(lambda: self.helm("upgrade", "web", CHART, "--set=denyAll=true"))
+        self.assertIn("- networkpolicy.networking.k8s.io/deny-all in shop, created by helm\n", output)
         # The second scaling leaves managedFields as they are, and the controller's status follows at once.
         self.scale("--replicas=2")
-        self.undo(lambda: self.scale("--replicas=3"), needs_restart=False)
+        self.undo(lambda: self.scale("--replicas=3"))
         self.scale("--replicas=1")
         until(lambda: len(self.pod_images()) == 1, "the scaling", interval=0.2)
-        output = self.undo(self.change_image, needs_restart=False)
+        output = self.undo(self.change_image)
         self.assertRegex(output, r"\n-.* image: storefront:bad\n")
 
         # The controller ends the rollout once the good pod is ready.

@@ -63,8 +63,8 @@ class Undoing(Case):
             self.assertEqual(self.state(), broken)
 
             output = self.undo(*command, "--yes")
-            self.assertRegex(output, r"(?s)~ configmap/changed in default\n.*-  k: bad\n\+  k: good\n")
-            self.assertIn("+ configmap/deleted in default\n- service/created in default\n", output)
+            self.assertRegex(output, r"(?s)~ configmap/changed in default, changed by ann.*-  k: bad\n\+  k: good\n")
+            self.assertRegex(output, r"\+ configmap/deleted in default, deleted by ann.*\n- service/created in default, created by ann")
             self.assertEqual(self.state(), self.before)
             self.assertIn("0 objects recovered, 0 changed back, 0 deleted, 2 already as before", self.undo(*command, "--yes"))
 
@@ -83,7 +83,7 @@ class Undoing(Case):
         self.bob.must("PATCH", core("configmaps/changed"), {"data": {"k": "bob's"}})
 
         output = self.undo(start, "--author=ann", "--yes", self.api, code=1)
-        self.assertRegex(output, r"! configmap/changed in default: bob .*has changed it since; --overwrite")
+        self.assertRegex(output, r"! configmap/changed in default: bob .*has changed data.k since; --overwrite")
         self.assertRegex(output, r"! persistentvolumeclaim/data in default: .*--delete-volumes")
         self.assertEqual(self.state(), self.before | {"changed": (self.before["changed"][0], {"k": "bob's"})})
 
