@@ -53,6 +53,7 @@ package struct RecoveryExecution {
     isUnderWay = plan.steps.contains(where: \.isCancellation)
     try await outlastDeletions(replanning: !containers.isEmpty)
     try checkEviction()
+    try await finalizeBeforeOperatorsGo()
     try await write()
 
     // A request that a controller had sent before the write can arrive after it.
@@ -75,6 +76,37 @@ package struct RecoveryExecution {
     try await plan.execute(in: cluster.store, at: cluster.stamp())
     try await cluster.pause(Self.settleTime)
     try await plan.confirm(in: cluster.store)
+  }
+
+  /// Deletes the objects with finalizers first if the plan also deletes a workload, which may be their
+  /// operator. They would otherwise stay terminating for ever.
+  private mutating func finalizeBeforeOperatorsGo() async throws {
+    let deleted = plan.steps.filter { $0.action == .delete }
+    var finalized = deleted.compactMap { step in step.live.map { PastObject($0, of: step.type) } }
+      .filter { $0.type.isCustom && !$0.operatorFinalizers.isEmpty }
+    guard !finalized.isEmpty, deleted.contains(where: { $0.object.accountKey != nil }) else {
+      return
+    }
+
+    let keys = Set(finalized.map(\.key))
+    for index in plan.steps.indices where !keys.contains(plan.steps[index].key) {
+      plan.steps[index].action = .unchanged
+    }
+    try await plan.execute(in: cluster.store, at: cluster.stamp())
+    _ = try await cluster.wait { _ in
+      true
+    } until: { [store = cluster.store] in
+      let live = try await store.recordsByKey(at: finalized.map(\.key))
+      finalized.removeAll { live[$0.key]?.uid != $0.metadata?.uid }
+      return finalized.isEmpty
+    }
+
+    done = plan
+    plan = try await planner(goal)
+    for index in plan.steps.indices where !finalized.isEmpty && plan.steps[index].action == .delete
+    {
+      plan.steps[index].action = .conflict(.awaitsFinalizers(of: finalized.map(\.fullTitle)))
+    }
   }
 
   /// Returns when the plan has all that is deleted, and no deletion has followed the last eviction.

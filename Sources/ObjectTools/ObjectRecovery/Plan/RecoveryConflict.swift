@@ -49,6 +49,7 @@ package enum RecoveryConflict: Hashable, Sendable {
   case takesAlong([ByteString], includesData: Bool)
   case allocationIsTaken(ByteString)
   case finishesDeletion(of: [ByteString])
+  case awaitsFinalizers(of: [ByteString])
 
   // What others have done during the writes.
   case justCreated
@@ -139,6 +140,9 @@ package enum RecoveryConflict: Hashable, Sendable {
     case .takesAlong(let objects, let includesData):
       let flag: ByteString = includesData ? "--delete-volumes" : "--force"
       return "Kubernetes would also delete \(objects.listed); \(flag) allows that"
+    case .awaitsFinalizers(let objects):
+      return
+        "an operator may need it to finalize \(objects.listed); repeat the command when that is gone"
     case .finishesDeletion(let objects):
       return "as an operator, it could finish the deletion of \(objects.listed). Recover those "
         + "first, or add --force"

@@ -244,7 +244,7 @@ extension RecoveryPlan {
       }
 
       if step.action == .create, step.live != nil {
-        step.action = .conflict(.justCreated)
+        step.action = step.isReplaceable ? .keep : .conflict(.justCreated)
       } else if step.action == .delete, step.isGone {
         step.action = .unchanged
       } else if step.live?.uid != planned.live?.uid, !wasCollected {
@@ -297,10 +297,8 @@ extension RecoveryPlan {
       let current = records[step.key]
       let isTerminating = current?.isTerminating == true
       let isSameObject = current != nil && current?.uid == step.object.metadata?.uid
-      let isOwned = step.object.metadata?.owners.isEmpty == false
       // A controller adopts a pod that has its labels again, and then deletes the surplus.
-      let isEdited = isUndo && !step.returns
-      let isReplaceable = isEdited || isOwned && !revivesOwners && !step.object.isNamed
+      let isEdited = isUndo && !step.returns && step.type.isDerived
 
       if step.action == .delete {
         if isTerminating {
@@ -309,7 +307,7 @@ extension RecoveryPlan {
           steps[index].action = .conflict(.changedAfterwards)
         }
       } else if !isSameObject || isTerminating {
-        if step.type.isDerived, isReplaceable { continue }
+        if isEdited || step.isReplaceable && !revivesOwners { continue }
         steps[index].action = .conflict(.deletedAfterwards)
       } else if step.reversal?.isKept(from: step.live, to: step.object.record, by: current) == false
       {

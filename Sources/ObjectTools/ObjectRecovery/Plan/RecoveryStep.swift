@@ -63,6 +63,10 @@ package struct RecoveryStep: Sendable {
   var returns: Bool { isRevived || isCancellation }
   /// Whether it overwrites another object of its name, which controllers take for a deletion.
   var isReplacement: Bool { action == .overwrite && isRevived }
+  /// Whether an object that a controller has created in its place is as good.
+  var isReplaceable: Bool {
+    type.isDerived && !object.isNamed && object.metadata?.owners.isEmpty == false
+  }
   var replacesClaim: Bool { isReplacement && type.isA(.persistentVolumeClaims) }
   /// Whether deleting the live object loses dependents or contents that its overwrite would keep.
   var mustStayLive: Bool { action == .overwrite && (!isReplacement || object.isContainer) }
@@ -129,6 +133,7 @@ extension RecoveryStep {
     if isBehindTerminatingSuccessor { return .conflict(.isEmptying) }
     guard live.uid == object.metadata?.uid else {
       if goal.overwrites { return .overwrite }
+      if isReplaceable { return .keep }
       return .conflict(live.isTerminating ? .isTerminating : .nameIsTaken)
     }
 

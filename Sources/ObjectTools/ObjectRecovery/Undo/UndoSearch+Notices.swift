@@ -66,7 +66,7 @@ extension UndoSearch {
   /// - Parameter selectedKeys: the plan shows what becomes of their objects, and of their dependents.
   private func isLeftAsProgramWork(_ write: AttributedWrite, _ selectedKeys: Set<Bytes>) -> Bool {
     guard case .program(let request) = write.cause, !selectedKeys.contains(write.key),
-      matches(write, request), !isLeftToControllers([write])
+      matches(write, request), !write.object.isLeftToControllers
     else { return false }
     guard goal.controllerMade.contains(write.key) else { return true }
     let owners = DependencyNode(write.object.record, goal.pastTable)?.owners.compactMap(\.key)

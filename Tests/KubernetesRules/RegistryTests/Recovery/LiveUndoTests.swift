@@ -289,6 +289,28 @@ struct LiveUndoTests {
     #expect(try await store.plan(after: start, all).conflicts == [])
   }
 
+  @Test("deletes no workload before the finalizers have run", arguments: [true, false])
+  func installation(isOperated: Bool) async throws {
+    let (_, existing) = try createDatabase()
+    let start = store.revision
+    let program = try create(workload("Deployment", "operator"))
+    let database = try create(
+      "{apiVersion: example.com/v1, kind: Part, metadata: {name: new, finalizers: [example.com/drop]}}"
+    )
+    store.duringPause = {
+      guard isOperated, try isLiving(program), try store.cluster.get(database) != nil else {
+        return
+      }
+      try patch(database, #"{"metadata": {"finalizers": null}}"#, as: robot)
+    }
+
+    let plan = try await undo(after: start)
+    let sign: ByteString = isOperated ? "-" : "!"
+    #expect(plan.lines == ["\(sign) deployment.apps/operator", "- part.example.com/new"])
+    #expect(try isLiving(program) != isOperated)
+    #expect(try isLiving(existing))
+  }
+
   @Test("outlasts the running pass of a namespace's deletion, and keeps its plan's digest")
   func runningPass() async throws {
     let shop = try core("Namespace", "shop")

@@ -69,6 +69,12 @@ struct RecoveryPlanTests {
       try plan(past, live: live, overwrites: true).steps.count { $0.action == .overwrite } == 4)
   }
 
+  @Test("keeps a pod that its controller has created again")
+  func derivedObjects() throws {
+    let live = try [object("cm/a"), object("pods/db-0", uid: "new", owner("a"))]
+    #expect(try plan([object("pods/db-0", owner("a"))], live: live).steps.map(\.action) == [.keep])
+  }
+
   @Test("needs a namespace that lasts")
   func namespaces() throws {
     let map = try object("cm/a")
