@@ -29,7 +29,8 @@ struct JoinedHistory: RecordHistory {
   func forEachChange(
     below prefix: Bytes, in revisions: ClosedRange<Revision>, _ body: (StoredRecord) -> Void
   ) async throws {
-    let (first, last) = (revisions.lowerBound, revisions.upperBound)
+    let first = revisions.lowerBound
+    let last = revisions.upperBound
     if first <= seam {
       try await older.forEachChange(below: prefix, in: first...min(last, seam), body)
     }

@@ -81,12 +81,15 @@ package struct RecoveryExecution {
   /// Deletes the objects with finalizers first if the plan also deletes a workload, which may be their
   /// operator. They would otherwise stay terminating for ever.
   private mutating func finalizeBeforeOperatorsGo() async throws {
-    let deleted = plan.steps.filter { $0.action == .delete }
-    var finalized = deleted.compactMap { step in step.live.map { PastObject($0, of: step.type) } }
-      .filter { $0.type.isCustom && !$0.operatorFinalizers.isEmpty }
-    guard !finalized.isEmpty, deleted.contains(where: { $0.object.accountKey != nil }) else {
-      return
+    // An earlier run may have begun a deletion.
+    let ending = plan.steps.filter { step in
+      step.action == .delete || step.action == .unchanged && step.live?.isTerminating == true
     }
+    var finalized = ending.compactMap(\.liveObject)
+      .filter { $0.type.isCustom && !$0.operatorFinalizers.isEmpty }
+    guard !finalized.isEmpty, !goal.isForced,
+      ending.contains(where: { $0.action == .delete && $0.object.accountKey != nil })
+    else { return }
 
     let keys = Set(finalized.map(\.key))
     for index in plan.steps.indices where !keys.contains(plan.steps[index].key) {

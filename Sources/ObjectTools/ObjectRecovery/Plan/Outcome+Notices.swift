@@ -20,6 +20,12 @@ extension Outcome {
     notices += written.filter(\.replacesClaim).map { .podsAreDeleted(using: $0.object.fullTitle) }
     notices += steps.compactMap(pendingDeletion)
     notices += steps.compactMap(overruledFields)
+    let skipped = written.filter {
+      $0.isReplacement && $0.liveObject?.operatorFinalizers.isEmpty == false
+    }
+    if !skipped.isEmpty {
+      notices.append(.skippedFinalizers(skipped.map(\.object.fullTitle)))
+    }
     let finalized = written.filter { $0.returns && !$0.object.operatorFinalizers.isEmpty }
     if !finalized.isEmpty {
       notices.append(.finalizersMayHaveRun(finalized.map(\.object.fullTitle)))
@@ -83,7 +89,11 @@ extension Outcome {
       let hasClaim = Volume(step.object.record)?.hasLastingClaim(among: records, after) == true
       notices.append(.volumeIsRetained(step.title, formerPolicy: policy, hasClaim: hasClaim))
     }
-    guard step.isWritten else { return notices }
+    guard step.isWritten else {
+      // An earlier run has written the object of a volume that was reclaimed.
+      let isReclaimed = step.followsDeletion && step.formerReclaimPolicy != nil
+      return isReclaimed ? [.omission(.volumeMayBeErased(step.title))] : notices
+    }
 
     let mayBeErased =
       Volume(step.live).map { !$0.isRetained && !$0.isBound } ?? (step.formerReclaimPolicy != nil)

@@ -49,7 +49,7 @@ struct Outcome {
       found[index] =
         versionConflict(of: step) ?? containerConflict(of: step)
         ?? reusedNamespaceConflict(of: step) ?? lifetimeConflict(of: step)
-        ?? updateConflict(of: step)
+        ?? updateConflict(of: step) ?? erasedVolumeConflict(of: step)
     }
     found.merge(credentialConflicts()) { first, _ in first }
 
@@ -82,9 +82,13 @@ struct Outcome {
 
   /// Keeps two Namespaces of one name apart. They may belong to different tenants.
   private func reusedNamespaceConflict(of step: RecoveryStep) -> RecoveryConflict? {
-    guard step.isRevived, !goal.allowed.contains(.otherNamespace),
-      let namespace = step.object.namespaceKey.flatMap({ records[$0] })
-    else { return nil }
+    guard step.isRevived, !goal.allowed.contains(.otherNamespace) else { return nil }
+    // The contents of the live one would stay, and the old bindings would apply to them.
+    if step.isReplacement, step.type.isA(.namespaces), step.reversal?.holdsOnlyUndoneWork != true {
+      return .replacesNamespace
+    }
+
+    guard let namespace = step.object.namespaceKey.flatMap({ records[$0] }) else { return nil }
     if namespace.isEncrypted {
       let isOld = namespace.modRevision <= step.revision
       return isOld ? nil : .namespaceIsEncrypted
@@ -98,6 +102,14 @@ struct Outcome {
       let opened = namespace.creation
     else { return nil }
     return opened > created ? .belongsToOtherNamespace : nil
+  }
+
+  /// Keeps a live claim if the old one's volume was reclaimed. The live one then has the only data.
+  private func erasedVolumeConflict(of step: RecoveryStep) -> RecoveryConflict? {
+    guard step.replacesClaim, let volume = self.step(at: step.object.volumeKey),
+      volume.formerReclaimPolicy != nil, volume.isRevived || volume.followsDeletion
+    else { return nil }
+    return .oldVolumeIsErased(volume.title)
   }
 
   private func updateConflict(of step: RecoveryStep) -> RecoveryConflict? {

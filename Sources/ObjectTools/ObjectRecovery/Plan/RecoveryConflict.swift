@@ -15,6 +15,8 @@ package enum RecoveryConflict: Hashable, Sendable {
   case changedField(ByteString, by: ChangeAuthor?)
   case holdsData
   case scalesClaimsAway
+  case oldVolumeIsErased(ByteString)
+  case replacesNamespace
 
   // The value.
   case undecodableVolume
@@ -81,6 +83,10 @@ package enum RecoveryConflict: Hashable, Sendable {
     case .changedField(let field, let author):
       return "\(writer(author)) has changed \(field) since; --overwrite undoes that too"
     case .holdsData: return "the live object may hold data; --delete-volumes deletes it"
+    case .oldVolumeIsErased(let volume):
+      return "its old volume \(volume) has been reclaimed, so the live claim has the only data"
+    case .replacesNamespace:
+      return "the live namespace may be another tenant's; \(Harm.otherNamespace.flag) replaces it"
     case .scalesClaimsAway:
       return
         "it would delete the claims of the replicas that it loses; --delete-volumes allows that"
@@ -142,7 +148,7 @@ package enum RecoveryConflict: Hashable, Sendable {
       return "Kubernetes would also delete \(objects.listed); \(flag) allows that"
     case .awaitsFinalizers(let objects):
       return
-        "an operator may need it to finalize \(objects.listed); repeat the command when that is gone"
+        "an operator may need it to finalize \(objects.listed); repeat the command when that is gone, or add --force"
     case .finishesDeletion(let objects):
       return "as an operator, it could finish the deletion of \(objects.listed). Recover those "
         + "first, or add --force"

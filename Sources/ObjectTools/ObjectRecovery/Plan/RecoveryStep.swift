@@ -40,6 +40,7 @@ package struct RecoveryStep: Sendable {
   package internal(set) var isCommitted = false
 
   var key: Bytes { object.key }
+  var liveObject: PastObject? { live.map { PastObject($0, of: type) } }
   var type: ResourceType { object.type }
   package var title: ByteString { object.title }
   package var namespace: ByteString? { object.namespace }

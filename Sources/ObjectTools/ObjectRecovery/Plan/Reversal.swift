@@ -186,6 +186,9 @@ struct Reversal: Sendable {
       .compactMap(\.conflict).first
   }
 
+  /// Whether the undone writes have made the current object, and nothing else of it would be lost.
+  var holdsOnlyUndoneWork: Bool { interference == nil && !holdsControllerObject }
+
   /// The undone fields that stay as a controller has set them since.
   var overruledFields: [ByteString] {
     disputes.filter { dispute in

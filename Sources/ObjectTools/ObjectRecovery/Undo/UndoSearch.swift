@@ -224,6 +224,8 @@ package struct UndoSearch {
 
     goal.targets.removeAll { target in
       let key = target.object.key
+      // The plan must know of an object that still waits for its finalizers.
+      if target.reversal?.current != nil, !dependents.contains(key) { return false }
       if target.reversal?.isGone == true { return withoutAbsent.deletion(of: key) != nil }
       return remade.contains(key) && withoutCreated.deletion(of: key) != nil
     }

@@ -65,7 +65,7 @@ struct SetChange {
   /// Runs the hooks before the objects, and returns the result of the objects.
   /// - Throws: a `HookFailure` if one of the hooks fails.
   mutating func writeObjects() async throws -> ApplyResult {
-    // A member of an earlier release refuses the parameters for hooks, so they are sent on demand.
+    // Only an input with hooks must be held in memory, so the first request runs none.
     var result = try await target.preview(files, query)
     if result.hooks?.state == .due {
       // The files may change while a hook runs.

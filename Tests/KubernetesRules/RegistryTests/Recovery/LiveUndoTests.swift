@@ -309,6 +309,9 @@ struct LiveUndoTests {
     #expect(plan.lines == ["\(sign) deployment.apps/operator", "- part.example.com/new"])
     #expect(try isLiving(program) != isOperated)
     #expect(try isLiving(existing))
+
+    try await undo(after: start)
+    #expect(try isLiving(program) != isOperated)
   }
 
   @Test("outlasts the running pass of a namespace's deletion, and keeps its plan's digest")

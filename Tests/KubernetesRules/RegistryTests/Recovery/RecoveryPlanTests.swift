@@ -99,6 +99,10 @@ struct RecoveryPlanTests {
     let conflicts = try plan(past, overwrites: true).conflicts
     #expect(conflicts == [.belongsToOtherNamespace, .belongsToOtherNamespace])
     #expect(try plan(past, allowed: [.otherNamespace]).conflicts == [])
+
+    past.append(try object("ns/shop", uid: "earlier"))
+    #expect(try plan(past, overwrites: true).lines.allSatisfy { $0.hasPrefix("!") })
+    #expect(try plan(past, overwrites: true, allowed: [.otherNamespace]).conflicts == [])
   }
 
   @Test("keeps the status, and makes no update that the API forbids")
@@ -162,6 +166,13 @@ struct RecoveryPlanTests {
       ])
     let title = "persistentvolume/disk of persistentvolumeclaim/data"
     #expect(try plan([claim]).notices == [.omission(.volumeIsGone(title))])
+
+    let successor = try object("pvc/data", uid: "new", "finalizers: [example.com/snapshot]")
+    let swap = try plan(
+      [volume, claim], live: [successor], overwrites: true, allowed: [.erasedVolume])
+    #expect(swap.conflicts == [.oldVolumeIsErased("persistentvolume/disk")])
+    let notices = try plan([claim], live: [successor], overwrites: true).notices
+    #expect(notices.contains(.skippedFinalizers(["persistentvolumeclaim/data in shop"])))
   }
 
   @Test("writes accounts first, a Namespace after its contents, and rights and quotas last")

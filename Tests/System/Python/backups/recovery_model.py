@@ -233,7 +233,8 @@ class RecoveryModel(Case):
         if key in survivors(before) - survivors(planned | {key: past[key]}):
             return "!"
 
-        is_other_namespace = key.namespace and uid(past.get(key.container)) != uid(planned.get(key.container))
+        is_other_namespace = uid(past.get(key.container)) != uid(planned.get(key.container)) if key.namespace else live
+        is_other_namespace = is_other_namespace and key.kind != "tenant"
         if is_other_namespace and not is_same and "--into-new-namespace" not in request.words:
             return "!"
         return "~" if live and not is_cancelled else "+"

@@ -457,6 +457,7 @@ class Reports(Case):
 
         recover = ["kube", "recover", "namespace/team", "--yes"]
         self.assertIn("former in team: it belonged to another namespace", self.control(*recover, keys, "--dry-run", code=1))
+        recover.append("--into-new-namespace")
         self.assertIn("persistentvolume/new with its data, secret/token in team", self.control(*recover, keys, "--overwrite", code=1))
         self.assertIn("encrypted objects, which only", self.control(*recover, "--overwrite", code=1))
         self.assertEqual(member.get(f"{team}/persistentvolumeclaims/data")["spec"]["volumeName"], "new")

@@ -248,7 +248,8 @@ class Releases(Case):
         wide["spec"]["versions"][0]["served"] = False
         self.apply(wide, query="applySet=shop")
         status, refusal = apply(self.member, [], f"{SET}&rollbackTo=1")
-        self.assertEqual((status, [error["harm"] for error in refusal["errors"]]), (409, ["drop-fields"]))
+        self.assertEqual(status, 409)
+        self.assertIn("going back drops note", refusal["errors"][0]["message"])
         assert "orders.example.test" not in actions(self.roll_back(1, more="&leaveCRDs=true"))
         deletion = "applySet=shop&delete=true"
         assert self.apply(query=deletion + "&pruneContents=true&dryRun=All")["summary"]["pruned"] == 3

@@ -46,22 +46,11 @@ def start_database(node: Node) -> None:
     wait_for_pods(starts=1)
 
 
-def delete_and_recover(node: Node, kube: Callable[..., str], release_lease: Callable[[], None]) -> Callable[[], None]:
+def delete_and_recover(node: Node, kube: Callable[..., str]) -> Callable[[], None]:
     """Returns the check that is due a minute later."""
     start_database(node)
     before = identities()
     kubectl("delete", "namespace", "ledger")
-    try:
-        refusal = kube("recover", "namespace/ledger", "--yes")
-    except AssertionError as error:
-        refusal = str(error)
-    assert "nothing was written: the running kube-controller-manager" in refusal, refusal
-
-    manager = node.daemons["kube-controller-manager"]
-    manager.stop()
-    release_lease()
-    manager.start()
-    until("the manager's Lease", lambda: get("lease/kube-controller-manager", "--namespace=kube-system"))
     kube("recover", "namespace/ledger", "--yes")
     due = time.monotonic() + 60
     wait_for_pods(starts=2)

@@ -101,7 +101,7 @@ def step(*, interrupts_api: bool = False) -> Callable[[Step], None]:
 
 @step()
 def deleted_namespace(site: Site) -> None:
-    site.final_checks.append(recovery.delete_and_recover(site.node, site.kube, release_manager_lease))
+    site.final_checks.append(recovery.delete_and_recover(site.node, site.kube))
 
 
 @step()
