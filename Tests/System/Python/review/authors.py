@@ -104,7 +104,9 @@ class Model(Case):
                     client.call("PUT", path, maps[0], headers)
                 case "batch":
                     text = "\n---\n".join(["# Manifests", *map(json.dumps, maps)])
-                    client.call("POST", "/apis/keelson.dev/v1/apply", text, headers | {"Content-Type": "application/yaml"})
+                    # An unknown field manager counts as a controller.
+                    apply = "/apis/keelson.dev/v1/apply?allow=force-conflicts"
+                    client.call("POST", apply, text, headers | {"Content-Type": "application/yaml"})
                 case "delete":
                     client.call("DELETE", path, None, headers)
                 case "etcd" if status == 200:

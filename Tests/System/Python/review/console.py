@@ -117,7 +117,8 @@ class Console(BrowserCase):
         page.click("summary", "Version 2 ready")
         page.click("details details summary", "taxes")
         page.click("details details summary", "bank")
-        self.check("set", "back to version 1", "+  rate: nine", "+  password: '***", "taxes\tConfigMap\tdefault\tchanged\tready")
+        self.check("set", "back to version 1", "+  rate: nine", "+  password: '***", "taxes\tConfigMap\tdefault\tchanged\n",
+                   "unknown changed data.rate")
         self.assertIn("+  rate: nine", cluster.ctl(*shlex.split(self.offered("rollback"))[1:], "--dry-run"))
 
         page.go("#/changes?namespace=default")
