@@ -331,7 +331,7 @@ let package = Package(
     module(
       "ObjectTools/ObjectSources",
       [
-        "APIMachinery", "Access", "Dependencies", "Documents", "Kinds", "Manifests",
+        "APIMachinery", "Access", "Controllers", "Dependencies", "Documents", "Kinds", "Manifests",
         "StoredObjects", "ObjectPrinting", "Primitives", "Registry", "Requests", "Serialization",
       ], settings: unoptimized),
     module(

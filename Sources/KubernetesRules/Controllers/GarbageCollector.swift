@@ -35,6 +35,9 @@ struct GarbageCollector: ObjectController {
   }
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
+    // Both collectors run until a manager's Lease is seen, and this one must not respond for that one.
+    if object.key.starts(with: CollectorProbe.keyPrefix) { return }
+
     let metadata = object.record.flatMap { ObjectMetadata($0.value) }
     if metadata == nil, let record = object.record, case .encrypted = StoredValue(record.value) {
       encrypted[object.namespace, default: []].insert(object.key)

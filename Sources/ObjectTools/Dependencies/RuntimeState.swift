@@ -52,11 +52,6 @@ package enum RuntimeState {
       || type.isA(.serviceAccounts) && object.string("metadata", "name") == "default"
   }
 
-  /// The start of the keys of the Leases with which a recovery probes the garbage collector. They
-  /// last for seconds, and no history shows them.
-  package static let probePrefix = ResourceType.leases.key(
-    namespace: "kube-system", name: "keelson-probe-")
-
   /// Whether the object tells members that a kube-apiserver does their background work.
   package static func isAPIServerLease(_ object: Value, _ type: ResourceType) -> Bool {
     type.isA(.leases)

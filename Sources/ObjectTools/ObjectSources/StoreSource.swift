@@ -1,5 +1,6 @@
 internal import KeelsonAPIMachinery
 package import KeelsonAccess
+internal import KeelsonControllers
 internal import KeelsonDependencies
 package import KeelsonDocuments
 package import KeelsonManifests
@@ -112,7 +113,7 @@ package final class StoreSource: ObjectSource {
         let identity = type.identity(ofKey: record.key),
         query.namespace == nil || query.namespace == identity.namespace,
         query.type != nil || !ObjectChange.isRoutine(type),
-        !record.key.starts(with: RuntimeState.probePrefix)
+        !record.key.starts(with: CollectorProbe.keyPrefix)
       else { return }
 
       // The compacted versions are the whole store, which is too much to hold for a mere hint.

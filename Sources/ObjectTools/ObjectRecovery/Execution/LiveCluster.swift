@@ -1,4 +1,5 @@
 package import KeelsonAPIMachinery
+internal import KeelsonControllers
 internal import KeelsonDependencies
 internal import KeelsonDocuments
 package import KeelsonPrimitives
@@ -31,7 +32,7 @@ package struct LiveCluster {
 
   /// Returns the store's revision; nil if the user may read only some objects.
   package func revision() async -> Revision? {
-    let key = RuntimeState.probePrefix
+    let key = CollectorProbe.keyPrefix
     return try? await store.records(prefix: key, from: key, limit: 1, revision: .zero).revision
   }
 

@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonControllers
 internal import KeelsonDependencies
 internal import KeelsonDocuments
 internal import KeelsonEnvironment
@@ -138,7 +139,7 @@ extension Inspection {
     var changes: [TimelineEntry.Change] = []
     for event in events {
       let key = event.record.key
-      guard key != applied?.parent, !key.starts(with: RuntimeState.probePrefix),
+      guard key != applied?.parent, !key.starts(with: CollectorProbe.keyPrefix),
         let type = table.type(ofKey: key),
         self.type.map({ $0.storagePath == type.storagePath })
           ?? (showsAll || !ObjectChange.isRoutine(type)),

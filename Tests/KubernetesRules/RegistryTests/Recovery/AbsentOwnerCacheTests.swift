@@ -1,3 +1,4 @@
+import KeelsonControllers
 import KeelsonDependencies
 import KeelsonPrimitives
 import KeelsonStoredObjects
@@ -75,7 +76,7 @@ struct AbsentOwnerCacheTests {
   init() throws { store = RecordedCluster(try ControlledCluster()) }
 
   private var probeKeys: [Bytes] {
-    store.cluster.store.records.keys.filter { $0.starts(with: RuntimeState.probePrefix) }
+    store.cluster.store.records.keys.filter { $0.starts(with: CollectorProbe.keyPrefix) }
   }
 
   private func holdManagerLease() throws {
@@ -143,10 +144,11 @@ struct AbsentOwnerCacheTests {
     #expect(probeKeys == [])
   }
 
-  @Test("needs no eviction with the built-in collector")
+  @Test("is not mistaken for that of the built-in collector, which does not respond")
   func builtIn() async throws {
     #expect(try await AbsentOwnerCache.evict(in: store.live) == .needless)
-    #expect(store.leasedKeys.count == 4)
+    try holdManagerLease()
+    #expect(try await AbsentOwnerCache.evict(in: store.live) != .needless)
   }
 
   @Test(

@@ -138,7 +138,7 @@ class EncryptSecrets(guide.Guide):
     page = "access/encrypt-secrets.md"
     setup = "start_member\nkubectl create secret generic earlier --from-literal password=swordfish\narchived"
     values = {name: base64.b64encode(name.encode().ljust(32)).decode() for name in ("FIRST_KEY", "SECOND_KEY")}
-    before = {"--dry-run": 'keelsonctl compaction "$(revision)"'}
+    before = {"kube reencrypt": "archived", "--dry-run": 'keelsonctl compaction "$(revision)"'}
     check = """
         sed -i /key1/d /etc/keelson/encryption.yaml
         systemctl restart keelson
