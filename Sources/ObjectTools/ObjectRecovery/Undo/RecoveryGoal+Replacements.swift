@@ -19,6 +19,7 @@ extension RecoveryGoal {
     }
 
     var keys = Set(targets.map(\.object.key))
+    var replacements: Set<ByteString> = []
     for target in targets where target.object.type.isA(Self.replicaSets) {
       guard let owners = target.object.metadata?.owners, !owners.isEmpty,
         let released = target.reversal?.current, ObjectMetadata(released.value)?.owners == []
@@ -31,10 +32,27 @@ extension RecoveryGoal {
           keys.insert(record.key).inserted
         else { continue }
 
-        var reversal = Reversal(sibling.type, from: nil, in: table)
-        reversal.followSelected(PastWrite(sibling.type, from: nil, to: record, by: nil), to: record)
-        targets.append(Target(object: sibling, reversal: reversal, authors: ["its Deployment"]))
+        targets.append(
+          Target(
+            object: sibling, reversal: removing(record, sibling.type), authors: ["its Deployment"]))
+        replacements.insert(sibling.metadata?.uid ?? "")
       }
     }
+
+    // The same command may have relabelled their first pods, which no controller would adopt.
+    for (index, target) in targets.enumerated() where target.object.type.isA(.pods) {
+      guard
+        target.object.metadata?.owners.contains(where: { replacements.contains($0.uid) }) == true,
+        let current = target.reversal?.current
+      else { continue }
+      targets[index].reversal = removing(current, .pods)
+    }
+  }
+
+  /// Returns the reversal of an object's creation.
+  private func removing(_ record: StoredRecord, _ type: ResourceType) -> Reversal {
+    var reversal = Reversal(type, from: nil, in: table)
+    reversal.followSelected(PastWrite(type, from: nil, to: record, by: nil), to: record)
+    return reversal
   }
 }

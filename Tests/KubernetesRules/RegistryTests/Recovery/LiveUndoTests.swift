@@ -99,6 +99,34 @@ struct LiveUndoTests {
     #expect(try store.cluster.get(sets[0])?[path: "metadata", "labels", "app"] == nil)
   }
 
+  @Test(
+    "deletes the replacement of a relabelled ReplicaSet, with the pods that were relabelled too")
+  func relabelling() async throws {
+    let web = ControlledCluster.reference(to: try create(workload("Deployment", "web")))
+    func createSet(_ name: ByteString) throws -> Value {
+      try store.cluster.create(
+        workload("ReplicaSet", "\(name), ownerReferences: [\(web.jsonText)]"))
+    }
+    func relabel(_ object: Value) throws {
+      try patch(object, #"{"metadata": {"labels": {"a": "wrong"}}}"#)
+      try store.cluster.patch(object, #"{"metadata": {"ownerReferences": null}}"#)
+    }
+
+    let old = try createSet("old")
+    let start = store.revision
+    try relabel(old)
+    let pod: ByteString =
+      "{apiVersion: v1, kind: Pod, metadata: {name: new}, spec: {containers: [{name: c, image: i}]}}"
+    let replacement = try createSet("new")
+    try relabel(try store.cluster.create(pod, ownedBy: replacement))
+
+    let log = try await WriteLog(after: start, of: store)
+    var goal = UndoSearch(all, in: log, served: .kubernetes).goal
+    try await goal.addReplacements(in: store)
+    let lines = try await store.plan(towards: goal).lines
+    #expect(lines == ["- pod/new", "- replicaset.apps/new", "~ replicaset.apps/old"])
+  }
+
   @Test("takes an earlier, narrower undo for no interference")
   func earlierUndo() async throws {
     let map = try core("ConfigMap", "map", "data: {k: good}")
