@@ -77,7 +77,7 @@ struct ClosedPortTests {
         [
           "--name=m\(index)", "--listen-client-urls=http://127.0.0.1:\(urls.1)", shared,
           "--listen-peer-urls=\(urls.0)", "--initial-advertise-peer-urls=\(urls.0)",
-          "--initial-cluster=m0=\(peers[0]),m1=\(peers[1])",
+          "--initial-cluster=m0=\(peers[0]),m1=\(peers[1])", "--data-dir=\(folder.path)/m\(index)",
         ], in: folder.path)
     }
     defer { for member in members { member.kill() } }
