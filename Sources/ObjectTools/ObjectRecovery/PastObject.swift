@@ -58,10 +58,11 @@ package struct PastObject: Sendable {
   var operatorFinalizers: [ByteString] {
     (metadata?.finalizers ?? []).filter { name in
       let domain = name.prefix { $0 != "/" }
+      let protectsClaim = type.isA(.persistentVolumeClaims) && domain.hasSuffix(".kubernetes.io")
       let isBuiltIn =
         domain == "kubernetes.io" || domain == "batch.kubernetes.io"
         || [CRDFinalizer.finalizer, "orphan", "foregroundDeletion"].contains(name)
-      return !isBuiltIn
+      return !isBuiltIn && !protectsClaim && name != LiveCluster.haltFinalizer
     }
   }
 
@@ -101,6 +102,10 @@ extension StoredRecord {
   var object: Value? { StoredValue(value).object }
   var uid: ByteString? { ObjectMetadata(value)?.uid }
   var isTerminating: Bool { ObjectMetadata(value)?.isDeleted == true }
+  /// Whether a recovery keeps it terminating, until that overwrites it.
+  var isHalted: Bool {
+    ObjectMetadata(value)?.finalizers.contains(LiveCluster.haltFinalizer) == true
+  }
 
   /// Whether it can be encoded again without losing a field of a later Kubernetes.
   var isWhollyKnown: Bool { StoredValue(value).issues.isEmpty }

@@ -15,7 +15,7 @@ extension LiveCluster {
   /// Keeps a halted object until the recovery overwrites it, also after an interruption.
   static let haltFinalizer = "keelson.dev/undo"
 
-  private static let attemptsMax = 16
+  static let attemptsMax = 16
   /// The finalizer of a CRD gives no sign of its end, but deletes without a pause.
   private static let crdSilence = Duration.seconds(2)
 

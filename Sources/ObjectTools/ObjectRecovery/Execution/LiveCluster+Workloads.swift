@@ -69,8 +69,8 @@ extension LiveCluster {
     return staying
   }
 
-  private func delete(_ object: PastObject, in store: some WritableObjectStore) async throws -> Bool
-  {
+  /// Returns false if the deletion is rejected.
+  func delete(_ object: PastObject, in store: some WritableObjectStore) async throws -> Bool {
     var deletion = ObjectDeletion(in: store) { [seconds = stamp().seconds] in seconds }
     deletion.skipsPolicies = true
     let outcome = try await deletion.delete(

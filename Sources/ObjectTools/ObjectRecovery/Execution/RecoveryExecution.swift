@@ -53,7 +53,7 @@ package struct RecoveryExecution {
     isUnderWay = plan.steps.contains(where: \.isCancellation)
     try await outlastDeletions(replanning: !containers.isEmpty)
     try checkEviction()
-    try await finalizeBeforeOperatorsGo()
+    try await runFinalizers()
     try await write()
 
     // A request that a controller had sent before the write can arrive after it.
@@ -78,38 +78,27 @@ package struct RecoveryExecution {
     try await plan.confirm(in: cluster.store)
   }
 
-  /// Deletes the objects with finalizers first if the plan also deletes a workload, which may be their
-  /// operator. They would otherwise stay terminating for ever.
-  private mutating func finalizeBeforeOperatorsGo() async throws {
-    // An earlier run may have begun a deletion.
-    let ending = plan.steps.filter { step in
-      step.action == .delete || step.action == .unchanged && step.live?.isTerminating == true
-    }
-    var finalized = ending.compactMap(\.liveObject)
-      .filter { $0.type.isCustom && !$0.operatorFinalizers.isEmpty }
-    guard !finalized.isEmpty, !goal.isForced,
-      ending.contains(where: { $0.action == .delete && $0.object.accountKey != nil })
-    else { return }
+  /// Lets operators finalize the objects that the write would take from them, and plans again.
+  private mutating func runFinalizers() async throws {
+    let deleted = goal.isForced ? [] : plan.finalizedBeforeOperatorsGo
+    let replaced = plan.steps.filter(\.finalizesLiveObject).compactMap(\.liveObject)
+    if deleted.isEmpty, replaced.isEmpty { return }
 
-    let keys = Set(finalized.map(\.key))
+    let keys = Set(deleted.map(\.key))
     for index in plan.steps.indices where !keys.contains(plan.steps[index].key) {
       plan.steps[index].action = .unchanged
     }
     try await plan.execute(in: cluster.store, at: cluster.stamp())
-    _ = try await cluster.wait { _ in
-      true
-    } until: { [store = cluster.store] in
-      let live = try await store.recordsByKey(at: finalized.map(\.key))
-      finalized.removeAll { live[$0.key]?.uid != $0.metadata?.uid }
-      return finalized.isEmpty
+    for object in replaced {
+      guard let revision = try await cluster.terminateInPlace(object) else { continue }
+      plan.noteCommit(of: [], at: revision)
     }
 
+    goal.unfinalized = try await cluster.waitForFinalizers(of: deleted + replaced).map(\.fullTitle)
+    // The next plan says what has become of these.
+    plan.notices.removeAll { if case .runsFinalizers = $0 { true } else { false } }
     done = plan
     plan = try await planner(goal)
-    for index in plan.steps.indices where !finalized.isEmpty && plan.steps[index].action == .delete
-    {
-      plan.steps[index].action = .conflict(.awaitsFinalizers(of: finalized.map(\.fullTitle)))
-    }
   }
 
   /// Returns when the plan has all that is deleted, and no deletion has followed the last eviction.
@@ -182,6 +171,20 @@ package struct RecoveryExecution {
 }
 
 extension RecoveryPlan {
+  /// The custom resources with finalizers that it deletes, if it also deletes a workload. That may be
+  /// their operator, without which they would stay terminating for ever.
+  fileprivate var finalizedBeforeOperatorsGo: [PastObject] {
+    guard steps.contains(where: { $0.action == .delete && $0.object.accountKey != nil }) else {
+      return []
+    }
+    // An earlier run may have begun a deletion.
+    let ending = steps.filter { step in
+      step.action == .delete || step.action == .unchanged && step.live?.isTerminating == true
+    }
+    return ending.compactMap(\.liveObject)
+      .filter { $0.type.isCustom && !$0.operatorFinalizers.isEmpty }
+  }
+
   /// Returns this plan with the outcomes of a later one, for a report.
   fileprivate func followed(by later: RecoveryPlan) -> RecoveryPlan {
     var whole = self

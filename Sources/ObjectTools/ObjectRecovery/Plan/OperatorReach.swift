@@ -109,7 +109,8 @@ struct OperatorReach {
     try await store.forEach(below: kind.prefix()) { record in
       guard ObjectMetadata.mayAffectDeletion(record.value), record.isTerminating else { return }
       let object = PastObject(record, of: kind)
-      if !object.operatorFinalizers.isEmpty {
+      // An earlier run waits for the finalizers of a halted object.
+      if !object.operatorFinalizers.isEmpty, !record.isHalted {
         found.append(object)
       }
     }

@@ -20,12 +20,7 @@ extension Outcome {
     notices += written.filter(\.replacesClaim).map { .podsAreDeleted(using: $0.object.fullTitle) }
     notices += steps.compactMap(pendingDeletion)
     notices += steps.compactMap(overruledFields)
-    let skipped = written.filter {
-      $0.isReplacement && $0.liveObject?.operatorFinalizers.isEmpty == false
-    }
-    if !skipped.isEmpty {
-      notices.append(.skippedFinalizers(skipped.map(\.object.fullTitle)))
-    }
+    notices += finalizerNotices()
     let finalized = written.filter { $0.returns && !$0.object.operatorFinalizers.isEmpty }
     if !finalized.isEmpty {
       notices.append(.finalizersMayHaveRun(finalized.map(\.object.fullTitle)))
@@ -44,6 +39,18 @@ extension Outcome {
       let record = StoredRecord(key: key, value: [], modRevision: .zero)
       return goal.table.type(ofKey: key).map { PastObject(record, of: $0) }
     }
+  }
+
+  /// Says what becomes of the finalizers of the replaced objects. Only `--force` skips any.
+  private func finalizerNotices() -> [RecoveryNotice] {
+    let isBeforeWait = goal.unfinalized == nil
+    let titles = Dictionary(grouping: steps.filter(\.replacesFinalizers)) {
+      $0.finalizesLiveObject && isBeforeWait
+    }.mapValues { $0.map(\.object.fullTitle) }
+    return [
+      titles[true].map(RecoveryNotice.runsFinalizers),
+      titles[false].map(RecoveryNotice.skippedFinalizers),
+    ].compactMap(\.self)
   }
 
   private func lostVersions(of step: RecoveryStep) -> RecoveryNotice? {

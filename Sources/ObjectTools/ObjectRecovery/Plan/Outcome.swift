@@ -27,13 +27,17 @@ struct Outcome {
     indexes = Dictionary(uniqueKeysWithValues: steps.indices.map { (steps[$0].key, $0) })
 
     var records = state.records
+    for step in steps where step.isReplacement {
+      records[step.key] = step.effectiveLive
+    }
+    before = DependencyGraph(complete: records.values, goal.pastTable).forecast()
+
     for step in steps where step.isWritten {
       records[step.key] = step.object.record
     }
     self.records = records
     let crdKeys = Set(steps.compactMap(\.object.crdKey))
     crds = records.filter { crdKeys.contains($0.key) }.compactMapValues(CRDShape.init)
-    before = DependencyGraph(complete: state.records.values, goal.pastTable).forecast()
     after = DependencyGraph(complete: records.values, goal.pastTable).forecast()
   }
 

@@ -17,6 +17,9 @@ package enum RecoveryConflict: Hashable, Sendable {
   case scalesClaimsAway
   case oldVolumeIsErased(ByteString)
   case replacesNamespace
+  /// Its finalizers cannot run before it is replaced.
+  case skipsFinalizers([ByteString])
+  case unfinishedFinalizers([ByteString])
 
   // The value.
   case undecodableVolume
@@ -56,6 +59,7 @@ package enum RecoveryConflict: Hashable, Sendable {
   // What others have done during the writes.
   case justCreated
   case justReplaced
+  case justGotFinalizer
   case contended(attempts: Int)
   case deletedAfterwards
   case changedAfterwards
@@ -87,6 +91,13 @@ package enum RecoveryConflict: Hashable, Sendable {
       return "its old volume \(volume) has been reclaimed, so the live claim has the only data"
     case .replacesNamespace:
       return "the live namespace may be another tenant's; \(Harm.otherNamespace.flag) replaces it"
+    case .skipsFinalizers(let names):
+      return "the live object would be replaced without running its finalizer \(names.listed). "
+        + "Clean up in its operator's place, and add --force"
+    case .unfinishedFinalizers(let names):
+      return "the live object is terminating, and its finalizer \(names.listed) has not finished. "
+        + "Check its operator, and repeat the command; until then \(LiveCluster.haltFinalizer) "
+        + "keeps the object. --force skips the finalizer"
     case .scalesClaimsAway:
       return
         "it would delete the claims of the replicas that it loses; --delete-volumes allows that"
@@ -156,6 +167,7 @@ package enum RecoveryConflict: Hashable, Sendable {
     case .justCreated:
       return "another object with its name was just created; --overwrite replaces it"
     case .justReplaced: return "it was just deleted or replaced; try again"
+    case .justGotFinalizer: return "the live object has just got a finalizer; try again"
     case .contended(let attempts): return "others changed it \(attempts) times meanwhile; try again"
     case .deletedAfterwards:
       return

@@ -41,6 +41,8 @@ package struct RecoveryGoal: Sendable {
   var lostCRDs: Set<ByteString> = []
   /// The objects that controllers have created in the period of an undo, and no person has changed.
   var controllerMade: Set<Bytes> = []
+  /// The objects whose finalizers have not finished in time. Nil until a run has waited for some.
+  var unfinalized: [ByteString]?
 
   /// Adds the kinds that have been defined since the search.
   package mutating func addKinds(of current: ResourceTable) {

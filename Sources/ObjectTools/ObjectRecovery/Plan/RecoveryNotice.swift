@@ -30,6 +30,7 @@ package enum RecoveryNotice: Hashable, Sendable {
   case lostVersions(set: ByteString, namespace: ByteString, reason: ByteString)
   case unstoredVersion(resource: ByteString, version: ByteString)
   case finalizersMayHaveRun([ByteString])
+  case runsFinalizers([ByteString])
   case skippedFinalizers([ByteString])
   case staysUncollected([ByteString])
   case unconfirmedHalt(ByteString)
@@ -74,9 +75,10 @@ package enum RecoveryNotice: Hashable, Sendable {
     case .finalizersMayHaveRun(let objects):
       "operators may have begun or finished the finalizers of \(objects.listed); check what those "
         + "objects manage outside the store"
+    case .runsFinalizers(let objects):
+      "operators first finalize the live \(objects.listed), which may delete data outside the store"
     case .skippedFinalizers(let objects):
-      "the replaced \(objects.listed) go without their finalizers, which could hit the recovered ones; "
-        + "check what they have left outside the store"
+      "--force skips the finalizers of the replaced \(objects.listed); clean up outside the store yourself"
     case .staysUncollected(let objects):
       "until its next start, kube-controller-manager does not delete \(objects.listed) with their owners"
     case .unconfirmedHalt(let namespace):

@@ -156,7 +156,7 @@ extension RecoveryPlan {
     return try await store.commit(rest)
   }
 
-  private mutating func noteCommit(of indexes: [Int], at revision: Revision) {
+  mutating func noteCommit(of indexes: [Int], at revision: Revision) {
     for index in indexes {
       steps[index].isCommitted = steps[index].changesStore
     }
@@ -249,6 +249,8 @@ extension RecoveryPlan {
         step.action = .unchanged
       } else if step.live?.uid != planned.live?.uid, !wasCollected {
         step.action = .conflict(.justReplaced)
+      } else if step.replacesFinalizers, !planned.replacesFinalizers {
+        step.action = .conflict(.justGotFinalizer)
       } else if givesUp {
         step.action = .conflict(.contended(attempts: Self.attemptsMax))
       } else if let action = step.reverse(overwrites: overwrites || wasCollected) {

@@ -8,7 +8,7 @@ package import KeelsonStoredObjects
 package struct RecoveryPlan: Sendable {
   /// In key order.
   package internal(set) var steps: [RecoveryStep]
-  package private(set) var notices: [RecoveryNotice] = []
+  package internal(set) var notices: [RecoveryNotice] = []
   /// The live objects that may be deleted because the plan changes the UID at a key, which
   /// controllers take for a deletion. The plan must not run without the user's consent.
   package private(set) var losses: [ByteString] = []

@@ -69,6 +69,11 @@ package struct RecoveryStep: Sendable {
     type.isDerived && !object.isNamed && object.metadata?.owners.isEmpty == false
   }
   var replacesClaim: Bool { isReplacement && type.isA(.persistentVolumeClaims) }
+  /// Whether it replaces an object that has an operator's finalizer.
+  var replacesFinalizers: Bool { isReplacement && liveObject?.operatorFinalizers.isEmpty == false }
+  /// Whether that finalizer can run first. The deletion of a container or a volume would erase the
+  /// contents that its replacement keeps.
+  var finalizesLiveObject: Bool { replacesFinalizers && !object.isContainer && !type.isVolume }
   /// Whether deleting the live object loses dependents or contents that its overwrite would keep.
   var mustStayLive: Bool { action == .overwrite && (!isReplacement || object.isContainer) }
   /// Whether the live object ends, or may end because it cannot be decoded.
@@ -194,9 +199,32 @@ extension RecoveryStep {
         return .scalesClaimsAway
       }
     }
-    guard isWritten else { return nil }
+    guard isWritten else { return finalizerConflict(goal) }
     guard isHarmless else { return .undecodableVolume }
-    return state.unwritable[key]
+    return state.unwritable[key] ?? finalizerConflict(goal)
+  }
+
+  /// Returns how the step would keep an operator from cleaning up outside the store.
+  private func finalizerConflict(_ goal: RecoveryGoal) -> RecoveryConflict? {
+    if goal.isForced { return nil }
+    if action == .delete, let objects = goal.unfinalized, !objects.isEmpty {
+      return .awaitsFinalizers(of: objects)
+    }
+
+    guard replacesFinalizers, let finalizers = liveObject?.operatorFinalizers else { return nil }
+    guard finalizesLiveObject else { return .skipsFinalizers(finalizers) }
+    if goal.unfinalized == nil { return nil }
+    return live?.isHalted == true ? .unfinishedFinalizers(finalizers) : .skipsFinalizers(finalizers)
+  }
+
+  /// The live record as controllers treat it. While a replaced object is halted, its dependents stay.
+  var effectiveLive: StoredRecord? {
+    guard isReplacement, var record = live, record.isHalted,
+      let object = record.object?.withMetadata({ $0["deletionTimestamp"] = nil }),
+      let encoded = try? ObjectCodec.encodeForStorage(object, type)
+    else { return live }
+    record.value = encoded.bytes
+    return record
   }
 
   /// Returns why an API server would refuse the overwrite.

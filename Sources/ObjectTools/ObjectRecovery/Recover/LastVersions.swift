@@ -35,8 +35,9 @@ struct LastVersions {
 
       let isAlive =
         !version.value.isEmpty && !version.isTerminating && !HelmRelease.isUninstalling(version)
+      // Nor is the termination with which a recovery lets that object's finalizers run.
       if let record = alive[version.key],
-        !isAlive || isSuccessor(version, of: record)
+        isAlive ? isSuccessor(version, of: record) : !version.isHalted
       {
         deleted[version.key] = Deletion(
           record: record, lastRevision: Revision(version.modRevision.rawValue - 1),

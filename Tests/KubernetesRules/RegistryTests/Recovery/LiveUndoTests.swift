@@ -342,6 +342,100 @@ struct LiveUndoTests {
     #expect(try isLiving(program) != isOperated)
   }
 
+  /// Deletes a database, and creates another one of its name.
+  private func recreateDatabase() throws -> (old: Value, new: Value, start: Revision) {
+    let (_, old) = try createDatabase()
+    let start = store.revision
+    try delete(old)
+    try finalize(old)
+    let metadata: ByteString = "{name: orders, finalizers: [example.com/drop]}"
+    let new = try create("{apiVersion: example.com/v1, kind: Part, metadata: \(metadata)}")
+    return (old, new, start)
+  }
+
+  /// Acts as the operator, and returns whether the object was waiting for it.
+  @discardableResult
+  private func finalize(_ object: Value) throws -> Bool {
+    guard let live = try store.cluster.get(object)?["metadata"], live["deletionTimestamp"] != nil,
+      live["uid"] == object[path: "metadata", "uid"],
+      live.list("finalizers").contains("example.com/drop")
+    else { return false }
+    let others = Value.array(live.list("finalizers").filter { $0 != "example.com/drop" })
+    try patch(object, #"{"metadata": {"finalizers": \#(others.jsonText)}}"#, as: robot)
+    return true
+  }
+
+  @Test(
+    "lets the operator finalize a replaced object, and keeps what that has adopted",
+    arguments: [true, false])
+  func replacedFinalizer(isForced: Bool) async throws {
+    let data = try core("ConfigMap", "data")
+    let (old, new, start) = try recreateDatabase()
+    let owner = ControlledCluster.reference(to: new).jsonText
+    try patch(data, #"{"metadata": {"ownerReferences": [\#(owner)]}}"#)
+    var finalizations = 0
+    store.duringPause = {
+      finalizations += try finalize(new) ? 1 : 0
+      try store.cluster.settle(seconds: 30)
+      #expect(try isLiving(data))
+    }
+
+    var plan = try await store.plan(after: start, all) { $0.isForced = isForced }
+    #expect(plan.notices.contains(.runsFinalizers(["part.example.com/orders in default"])))
+    try await store.execute(&plan)
+    #expect(finalizations == 1)
+    #expect(plan.lines == ["~ configmap/data", "~ part.example.com/orders"])
+    #expect(!plan.notices.contains(.skippedFinalizers(["part.example.com/orders in default"])))
+    #expect(try isLiving(old))
+  }
+
+  @Test(
+    "leaves a replaced object whose finalizer does not finish, until it has or --force is given",
+    arguments: [true, false])
+  func unfinishedFinalizer(isForced: Bool) async throws {
+    let (old, new, start) = try recreateDatabase()
+    let program = try create(workload("Deployment", "operator"))
+    let names: [ByteString] = ["part.example.com/orders in default"]
+    #expect(
+      try await undo(after: start).conflicts == [
+        .awaitsFinalizers(of: names), .unfinishedFinalizers(["example.com/drop"]),
+      ])
+    #expect(try isLiving(program))
+
+    // A repeated `recover` must still look for the old object.
+    let key = Bytes("/registry/example.com/parts/default/orders".utf8)
+    let last = try await LastVersions(of: [key], in: store)
+    #expect(last.deleted[key]?.record.uid == old.string("metadata", "uid"))
+
+    if !isForced {
+      #expect(try finalize(new))
+    }
+    var plan = try await store.plan(after: start, all) { $0.isForced = isForced }
+    try await store.execute(&plan)
+    #expect(plan.conflicts == [])
+    #expect(plan.notices.contains(.skippedFinalizers(names)) == isForced)
+    #expect(try isLiving(old))
+  }
+
+  @Test("does not delete a replaced Namespace for its finalizer's sake")
+  func replacedContainer() async throws {
+    let old = try core("Namespace", "shop")
+    let start = store.revision
+    try delete(old)
+    try core("Namespace", "shop, finalizers: [example.com/billing]", as: "ann")
+    let map = try core("ConfigMap", "prices, namespace: shop", as: "bob")
+
+    let ann = WriteSelection(author: "ann")
+    let refused = try await store.plan(after: start, ann) { $0.allowed = [.otherNamespace] }
+    #expect(refused.conflicts.contains(.skipsFinalizers(["example.com/billing"])))
+    var plan = try await store.plan(after: start, ann) {
+      $0.allowed = [.otherNamespace]
+      $0.isForced = true
+    }
+    try await store.execute(&plan)
+    #expect(try isLiving(old) && isLiving(map))
+  }
+
   @Test("outlasts the running pass of a namespace's deletion, and keeps its plan's digest")
   func runningPass() async throws {
     let shop = try core("Namespace", "shop")

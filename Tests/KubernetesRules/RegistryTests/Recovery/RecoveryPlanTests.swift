@@ -171,8 +171,19 @@ struct RecoveryPlanTests {
     let swap = try plan(
       [volume, claim], live: [successor], overwrites: true, allowed: [.erasedVolume])
     #expect(swap.conflicts == [.oldVolumeIsErased("persistentvolume/disk")])
-    let notices = try plan([claim], live: [successor], overwrites: true).notices
-    #expect(notices.contains(.skippedFinalizers(["persistentvolumeclaim/data in shop"])))
+  }
+
+  @Test(
+    "runs the finalizers of a replaced claim, apart from Kubernetes' protections",
+    arguments: [
+      "example.com/snapshot", "kubernetes.io/pvc-protection",
+      "snapshot.storage.kubernetes.io/pvc-as-source-protection",
+    ] as [ByteString])
+  func claimFinalizers(name: ByteString) throws {
+    let successor = try object("pvc/data", uid: "new", "finalizers: [\(name)]")
+    let notices = try plan([object("pvc/data")], live: [successor], overwrites: true).notices
+    let runs = notices.contains(.runsFinalizers(["persistentvolumeclaim/data in shop"]))
+    #expect(runs == name.hasPrefix("example"))
   }
 
   @Test("writes accounts first, a Namespace after its contents, and rights and quotas last")

@@ -6,7 +6,8 @@ import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from harness import named
+from database_operator import DatabaseOperator
+from harness import PROGRAMS, named, run
 from live_cluster import CRDS, NAMESPACES, VOLUMES, LiveCluster, deployment, owned, path, reference, wait
 
 HOLD = ["example.test/hold"]
@@ -80,11 +81,45 @@ class Accidents(LiveCluster):
         self.assertEqual(contents(self.admin.get(DATABASES)["items"]), before)
         self.admin.create(DATABASES, named("new", apiVersion="example.test/v1", kind="Database"))
 
+    def recreate(self, operator):
+        """Deletes a database, and applies its manifest again. Returns the old one, and the start of the accident."""
+        old = operator.create()
+        period = self.period()
+        self.admin.must("DELETE", operator.path)
+        wait(lambda: self.admin.status(operator.path) == 404, "the finalizer")
+        operator.create()
+        return old, period
+
+    def check_return(self, old, operator):
+        wait(lambda: operator.servers == {old["metadata"]["uid"]}, "the old database's server alone")
+        self.assertEqual(contents([self.admin.get(operator.path)]), contents([old]))
+
+    def check_replaced_database(self):
+        with DatabaseOperator(self.admin, DATABASES, "orders") as operator:
+            old, period = self.recreate(operator)
+            self.assertIn("operators first finalize the live", self.keelson("undo", period, "database/orders", "--yes"))
+            self.check_return(old, operator)
+
+    def check_replaced_database_of_stalled_operator(self):
+        with DatabaseOperator(self.admin, DATABASES, "stock") as operator:
+            old, _ = self.recreate(operator)
+            operator.is_stalled = True
+            command = ["recover", "database/stock", "--overwrite", "--yes"]
+            result = run(PROGRAMS / "keelsonctl", "kube", *command, self.source)
+            self.assertEqual(result.returncode, 1, result.stdout + result.stderr)
+            self.assertRegex(result.stdout, r"! database.example.test/stock in default: .* example.test/drop has not finished")
+
+            operator.is_stalled = False
+            self.keelson(*command)
+            self.check_return(old, operator)
+
     def check_all(self):
         self.check_owner_with_dependents()
         self.check_relabelling()
         self.check_namespace_that_waits_for_its_pods()
         self.check_terminating_crd()
+        self.check_replaced_database()
+        self.check_replaced_database_of_stalled_operator()
 
     def test_on_keelsons_api(self):
         self.start_on_keelsons_api()

@@ -9,11 +9,12 @@ import random
 import re
 import unittest
 from collections.abc import Iterable
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Any
 
 from harness import PROGRAMS, Case, Member, Word, encryption, must_run, named, run, until
-from recovery_oracle import KINDS, History, Key, State, contents, family, is_alive, owners, survivors, uid
+from recovery_oracle import HALT, KINDS, History, Key, State, contents, family, is_alive, is_halted, owners, survivors, uid
 
 NAMESPACES = ["red", "blue"]
 ALLOWANCES = ["--force", "--delete-volumes", "--into-new-namespace"]
@@ -61,6 +62,7 @@ class RecoveryModel(Case):
         super().setUp()
         self.random = random.Random(int(os.environ["SEED"]))
         self.steps: list[str] = []
+        self.finalized: set[Key] = set()
         self.keys = encryption(self.folder / "keys", ["secrets"], "a")
         (self.folder / "target").mkdir()
         self.target = f"file://{self.folder}/target"
@@ -209,8 +211,19 @@ class RecoveryModel(Case):
             and ("--revision" in words or not is_alive(self.history.now.get(key)))}
         return Request([*words, ",".join(kinds), "-A", "-l", "tier=web"], self.history.selection(roots, are_named=False), set())
 
+    def operate(self) -> None:
+        """Finalizes the objects for which a recovery waits."""
+        for key, item in self.read(self.revision()).items():
+            if is_halted(item) and FINALIZER in item["metadata"]["finalizers"]:
+                self.call("PATCH", key.path, {"metadata": {"finalizers": [HALT]}})
+                self.finalized.add(key)
+
     def command(self, request: Request, flag: str) -> Report:
-        report = Report([*request.words, flag])
+        self.finalized = set()
+        with ThreadPoolExecutor() as pool:
+            running = pool.submit(Report, [*request.words, flag])
+            until(lambda: self.operate() or running.done(), "the command")
+        report = running.result()
         self.steps.append(f"after {self.history.last}: recover {' '.join(map(str, request.words))} {flag}\n{report.text}")
         self.settle()
         return report
@@ -282,6 +295,8 @@ class RecoveryModel(Case):
             self.check_state(before)
         else:
             self.check_state(planned, report.losses)
+            replaced = {key for key in report.written & before.keys() if uid(before[key]) != uid(planned[key])}
+            self.assertEqual(self.finalized, {key for key in replaced if FINALIZER in before[key]["metadata"].get("finalizers", [])})
         return not report.is_refused
 
     def test_recoveries(self) -> None:

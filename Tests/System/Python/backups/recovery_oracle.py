@@ -3,6 +3,7 @@
 from typing import Any, NamedTuple
 
 Object = dict[str, Any]
+HALT = "keelson.dev/undo"
 
 
 class Kind(NamedTuple):
@@ -53,6 +54,10 @@ def owners(item: Object) -> set[str]:
 
 def is_alive(item: Object | None) -> bool:
     return item is not None and "deletionTimestamp" not in item["metadata"]
+
+
+def is_halted(item: Object | None) -> bool:
+    return item is not None and HALT in item["metadata"].get("finalizers", [])
 
 
 def contents(item: Object | None) -> Object | None:
@@ -106,6 +111,9 @@ class History:
                 new = self.states[revision + 1].get(key)
                 # A replacement has a removal and a creation.
                 new = new or self.states.get(revision + 2, {}).get(key)
+                if is_halted(new):
+                    # A recovery lets the finalizers of the object that it replaces run. That is no deletion.
+                    continue
                 if is_alive(old) and not is_alive(new):
                     found[key] = revision
                 elif new and (uid(new) != uid(old) or key not in self.states[revision + 1]):
