@@ -8,17 +8,19 @@ struct RecoveryDialog {
   let isUndo: Bool
   let isDryRun: Bool
   let asks: Bool
-  /// When the command was given, if its period would be another one later.
-  let movingPeriodEnd: PastMoment?
+  /// When the command was given.
+  let now: PastMoment
+  /// Why its period would be another one later, if so.
+  let periodChange: String?
   let archive: ArchiveOptions
 
   func confirm(_ plan: RecoveryReport, execute: () async throws -> RecoveryReport) async throws {
     var isComplete = false
     defer {
       // After a wait, the same words would miss the start of an accident, and select others' writes.
-      if !isComplete, let now = movingPeriodEnd, let period = plan.period {
+      if !isComplete, let periodChange, let period = plan.period {
         Output.writeError(
-          "note: the period moves with the clock. To run the command again, use:\n"
+          "note: \(periodChange). To run the command again, use:\n"
             + "  \(UndoCommandLine(repeating: period, at: now, in: archive))\n")
       }
     }

@@ -37,7 +37,7 @@ struct RecoveryRun {
     let now = try PastMoment(at: "0s")
     let dialog = RecoveryDialog(
       isUndo: request.undo != nil, isDryRun: dryRun, asks: !yes,
-      movingPeriodEnd: Self.hasMovingPeriod(request) ? now : nil, archive: archive)
+      now: now, periodChange: Self.periodChange(of: request), archive: archive)
     if let client = try server.client(global) {
       try await run(request, selecting, dialog, in: APISource(client))
     } else {
@@ -45,13 +45,14 @@ struct RecoveryRun {
     }
   }
 
-  private static func hasMovingPeriod(_ request: RecoveryRequest) -> Bool {
-    guard let undo = request.undo else { return false }
+  private static func periodChange(of request: RecoveryRequest) -> String? {
+    guard let undo = request.undo else { return nil }
     // Every time has a colon, and no duration does.
-    return undo.until == nil
-      || [request.moment, undo.until].contains {
-        if case .time(_, let text) = $0 { !text.contains(":") } else { false }
-      }
+    let isRelative = [request.moment, undo.until].contains {
+      if case .time(_, let text) = $0 { !text.contains(":") } else { false }
+    }
+    if isRelative { return "the period moves with the clock" }
+    return undo.until == nil ? "the period has no end, so it would include later writes" : nil
   }
 
   private func run(

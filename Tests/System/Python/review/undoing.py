@@ -114,6 +114,8 @@ class Undoing(Case):
         zone = f"TEST{datetime.now(UTC).hour - 12:+}"
         local = run(PROGRAMS / "keelsonctl", "kube", "undo", "--since=11:00", "services", "--dry-run", self.api, environment={"TZ": zone})
         self.assertIn("- service/created", local.stdout)
+        self.assertIn("the period moves with the clock", preview)
+        self.assertIn("the period has no end", local.stderr)
 
         self.cluster.ctl("compaction", self.revision().removeprefix("--revision="))
         self.assertRegex(self.undo("--since=1h", "--yes", code=1), "--since 1h: .* it begins at revision .*a client has compacted it")
