@@ -54,7 +54,8 @@ enum KeelsonSimulator {
       let replay = options.replay(seed)
       if options.seeds > 1 || options.plant != nil { note("running: \(replay)") }
       let cluster = SimulatedCluster(
-        seed: seed, plantedBug: options.plantedBug, joinBug: options.joinBug)
+        seed: seed, plantedBug: options.plantedBug, joinBug: options.joinBug,
+        successionBug: options.successionBug)
       total.add(cluster.run(seconds: options.seconds))
       if let violation = cluster.violation {
         complain("seed \(seed): \(violation)\nreplay with: \(replay)")

@@ -1,4 +1,5 @@
 import KeelsonPrimitives
+import KeelsonRaft
 import KeelsonReplicaCore
 
 /// A command-line error. The text is empty for `--help`.
@@ -10,7 +11,8 @@ struct UsageError: Error {
 enum SimulatorPlants {
   static let all = PlantedBug.allCases
   static let promotionByDistance = "promotion-by-distance"
-  static let names = all.map(\.rawValue) + [promotionByDistance]
+  static let names =
+    all.map(\.rawValue) + SuccessionBug.allCases.map(\.rawValue) + [promotionByDistance]
 }
 
 struct Options {
@@ -20,6 +22,7 @@ struct Options {
   var plant: String?
 
   var plantedBug: PlantedBug? { plant.flatMap { PlantedBug(rawValue: $0) } }
+  var successionBug: SuccessionBug? { plant.flatMap { SuccessionBug(rawValue: $0) } }
   var joinBug: JoinBug? {
     plant == SimulatorPlants.promotionByDistance ? .promotionByDistance : nil
   }

@@ -4,6 +4,8 @@ enum Mark: String, CaseIterable {
   case forced = "a member was forced into a new cluster"
   case distantMembers = "a cluster had slow links"
   case leaderCrash = "a leader crashed"
+  case promptSuccessor = "a leader was replaced in the first round of pre-votes"
+  case falseReport = "a running leader was reported down"
   case tornTail = "a torn write was truncated from the log"
   case failedDisk = "a disk failed under a member"
   case fullDisk = "a disk was full"

@@ -43,11 +43,17 @@ final class IncomingMessageStream: @unchecked Sendable {
     call.onMessage = { self.take($0) }
     call.onHalfClose = { self.call.finish() }
     call.onWritable = { self.flush() }
+    call.onEnd = {
+      if self.counters.presence.note(.incomingStreamEnded) {
+        self.peerHandler.down(self.peer.member)
+      }
+    }
   }
 
   private func take(_ frame: Bytes) {
     call.assertInEventLoop()
     counters.receivedBytes.add(frame.count)
+    counters.presence.note(.frameArrived)
     let items: [PeerItem]
     let introduction: PeerIntroduction?
     do throws(DecodingError) {

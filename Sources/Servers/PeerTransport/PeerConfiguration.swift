@@ -40,6 +40,8 @@ enum PeerTimes {
   static let backoff = Backoff(from: .milliseconds(20), to: maxBackoff, hasJitter: true)
   /// The maximum backoff. `MemberConfiguration.bootstrapDelay` must be longer.
   static let maxBackoff = Duration.seconds(1)
+  /// A connection that has lasted this long is replaced without a delay.
+  static let workingConnection = Duration.milliseconds(100)
   static let pingInterval = Duration.seconds(1)
   /// The connection is closed if a ping gets no response within this time.
   static let pingTimeout = Duration.seconds(3)

@@ -314,20 +314,27 @@ final class PeerConnection: @unchecked Sendable {
         let (connection, welcome) = try await dialer.connect(to: member, at: url)
         debugLog?.write("opened a connection to a member", details(url))
         outage.ends()
+        counters.presence.note(.connected)
         let begin = ContinuousClock.Instant.now
         let reason = await runStream(connection, to: url, welcome)
         debugLog?.write(
           "a connection to a member was closed", details(url) + [.init("reason", reason)])
         await connection.close()
         counters.disconnections.add()
-        if begin.duration(to: .now) > PeerTimes.maxBackoff { backOff.reset() }
         lose()
         outage.begins("the connection ended: \(reason)")
+        // The next attempt shows whether the peer has crashed, or only the connection was reset.
+        if begin.duration(to: .now) > PeerTimes.workingConnection {
+          backOff.reset()
+          continue
+        }
       } catch {
         lose()
         if case .refused(let refusal) = error {
           backOff.exhaust()
           if purpose == .prompt { peerHandler.refused(by: member, refusal) }
+        } else if counters.presence.note(.connectionFailed) {
+          peerHandler.down(member)
         }
         debugLog?.write(
           "cannot open a connection to a member", details(url) + [.init("reason", error.reason)])

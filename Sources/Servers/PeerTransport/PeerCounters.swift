@@ -17,6 +17,7 @@ final class PeerCounters: Sendable {
   let isSendingSnapshot = Atomic<Bool>(false)
   /// The last round trip in nanoseconds; 0 before the first.
   let lastRoundTrip = Atomic<Int64>(0)
+  let presence = PeerPresence()
 }
 
 /// The counters of all peers, including removed ones.

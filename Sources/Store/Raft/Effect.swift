@@ -29,6 +29,8 @@ public enum Event: Sendable {
   case installed(SnapshotMetadata)
   /// Recent messages to a member may have been lost.
   case unreachable(MemberID)
+  /// A member's process seems to have ended. The report may be wrong, late or repeated.
+  case down(MemberID)
   /// Another member rejects this member's messages, because it has applied this member's removal.
   case removalKnown(by: MemberID)
   /// The membership change that demotes a member with lost state (see `memberLostState`) has been applied.

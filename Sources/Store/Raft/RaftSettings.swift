@@ -1,8 +1,8 @@
 internal import KeelsonPrimitives
 
 public struct RaftSettings: Hashable, Sendable {
-  /// The minimum election timeout. The actual timeout is random in `electionTicks..<2 * electionTicks`. A member that
-  /// has heard from a leader within this time also rejects vote requests.
+  /// The silence after which a follower asks for pre-votes, and grants them. Further rounds follow after a random time
+  /// in `electionTicks..<2 * electionTicks`.
   public var electionTicks: Int
   /// The number of ticks between a leader's heartbeats.
   public var heartbeatTicks: Int

@@ -129,6 +129,21 @@ struct KeelsonSimulatorTests {
     Issue.record("no seed finds the bug")
   }
 
+  @Test(
+    "finds every bug in the replacement of a leader, with a drill that passes without it",
+    arguments: SuccessionBug.allCases)
+  func succession(bug: SuccessionBug) throws {
+    for seed in 1...400 as ClosedRange<UInt64> where Scenario(seed: seed).isDrill {
+      let cluster = SimulatedCluster(seed: seed, successionBug: bug)
+      _ = cluster.run(seconds: 10)
+      guard let violation = cluster.violation else { continue }
+      #expect(violation.property == .progress)
+      try Self.simulate(seed: seed)
+      return
+    }
+    Issue.record("no seed finds the bug")
+  }
+
   @Test("behaves the same for the same seed")
   func determinism() {
     let reports = (0..<2).map { _ in SimulatedCluster(seed: 3).run(seconds: 5) }

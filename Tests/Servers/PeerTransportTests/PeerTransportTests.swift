@@ -210,6 +210,26 @@ struct PeerTransportTests {
     }
   }
 
+  @Test("a member is reported down only when it refuses connections and has closed its own")
+  func down() async throws {
+    try await pair { first, second in
+      #expect(await second.sendRequest(first.id, .proposeInTerm, [1]) == .success([1]))
+      #expect(await first.sendRequest(second.id, .proposeInTerm, [1]) == .success([1]))
+      await second.stopReading()
+      try await waitUntil("calls to be refused") {
+        await first.sendRequest(second.id, .proposeInTerm, [1]) == .failure(.unreachable)
+      }
+      // Several attempts to reconnect fail meanwhile.
+      try await Task.sleep(for: .milliseconds(200))
+      #expect(first.peerHandler.state.withLock { $0.down }.isEmpty)
+
+      await second.transport.stop()
+      try await waitUntil("a report") {
+        first.peerHandler.state.withLock { $0.down.contains(second.id) }
+      }
+    }
+  }
+
   @Test("a member that repeats its handshake does not cause as many connection attempts")
   func greetings() async throws {
     let start = ContinuousClock.now

@@ -16,6 +16,7 @@ final class RecordingInbox: PeerHandler {
   struct State {
     var messages: [Message] = []
     var unreachable: [MemberID] = []
+    var down: [MemberID] = []
     var refusals: [PeerRefusal] = []
     var removed: Set<MemberID> = []
     var members: [ClusterMember] = []
@@ -31,6 +32,8 @@ final class RecordingInbox: PeerHandler {
   func receive(_ messages: [Message]) { state.withLock { $0.messages += messages } }
 
   func unreachable(_ member: MemberID) { state.withLock { $0.unreachable.append(member) } }
+
+  func down(_ member: MemberID) { state.withLock { $0.down.append(member) } }
 
   func refused(by member: MemberID, _ refusal: PeerRefusal) {
     state.withLock { $0.refusals.append(refusal) }

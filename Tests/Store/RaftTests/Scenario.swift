@@ -7,6 +7,8 @@ import KeelsonRaft
 ///     cluster 1 2 3 [learners 4] [election T] [flight N] [bytes N] [window N] [load N]
 ///     member N                     one that knows nothing of the group yet
 ///     campaign N · tick N [times] · propose N words… · transfer N M · unreachable N M
+///     down N M                     N is told that M's process has ended
+///     expire N                     N ticks until it has given up its leader, and its messages are lost
 ///     change N add|learner|promote|demote|remove M
 ///     settle [quietly]             deliver until nothing is under way
 ///     deliver N->M [kind] [times] · drop N->M [kind] [times]
@@ -71,6 +73,8 @@ struct Scenario {
     case "change": change(member, words, line)
     case "transfer": member.step(.transfer(to: id(words[0])))
     case "unreachable": member.step(.unreachable(id(words[0])))
+    case "down": member.step(.down(id(words[0])))
+    case "expire": cluster.expireLeader(of: member)
     case "hold": member.holdsDisk = true
     case "sync": member.sync(words.first.flatMap { Int($0) })
     case "release":

@@ -81,6 +81,16 @@ final class ScenarioCluster {
     }
   }
 
+  /// Lets a member's randomized timeout pass, without an election.
+  func expireLeader(of member: TestMember) {
+    let (earlierMessages, earlierTrace) = (queue, trace)
+    for _ in 0..<2 * settings.electionTicks where member.node?.leader != MemberID.none {
+      member.step(.tick)
+    }
+    queue = earlierMessages
+    trace = earlierTrace
+  }
+
   // MARK: Reads
 
   func read(_ id: MemberID, _ name: String) {

@@ -10,7 +10,8 @@ struct APIServer: Sendable {
   let port: Int
 
   /// Starts it, and waits until it is ready.
-  init(on cluster: KubernetesCluster, flags: [String] = []) async throws {
+  /// - Parameter ports: the client ports that it uses, if not those of all members.
+  init(on cluster: KubernetesCluster, ports: [Int]? = nil, flags: [String] = []) async throws {
     let port = LoopbackPorts.next()
     self.port = port
     let key = cluster.folder.path + "/accounts.key"
@@ -28,7 +29,7 @@ struct APIServer: Sendable {
       try Programs.peer("kubernetes/bin/kube-apiserver"),
       [
         "--etcd-servers",
-        cluster.clientPorts.map { "http://127.0.0.1:\($0)" }.joined(separator: ","),
+        (ports ?? cluster.clientPorts).map { "http://127.0.0.1:\($0)" }.joined(separator: ","),
         "--bind-address=127.0.0.1", "--secure-port=\(port)",
         "--cert-dir=\(cluster.folder.path)/apiserver", "--token-auth-file=\(tokens)",
         "--authorization-mode=RBAC", "--service-account-issuer=https://kubernetes.default.svc",

@@ -63,7 +63,7 @@ final class KubernetesCluster: Sendable {
   /// The members' EncryptionConfiguration with `Features.all`.
   var encryptionFile: String? { webhooks == nil ? nil : folder.path + "/encryption.json" }
 
-  private func moveLeader(to member: Int) async throws {
+  func moveLeader(to member: Int) async throws {
     let leader = try await leader()
     if leader == member { return }
     let status = try await control("keelsonctl", ["endpoint", "status"], member: member)

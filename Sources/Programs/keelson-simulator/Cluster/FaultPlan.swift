@@ -14,6 +14,7 @@ struct FaultPlan {
     case clockJump = "clock jump"
     case tickBurst = "timer that runs ahead"
     case isolation = "member cut off"
+    case reset = "connections reset or refused"
     case split = "network split"
     case weather = "worse or better network"
     case healing = "network healed"

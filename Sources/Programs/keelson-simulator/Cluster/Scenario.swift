@@ -3,7 +3,7 @@ import KeelsonPrimitives
 import KeelsonSimulation
 
 /// How a cluster came to be, and how far apart its members are. Any 20 consecutive seeds include
-/// each origin, and distant members.
+/// each origin, distant members, and drills.
 struct Scenario: Equatable {
   enum Origin {
     case bootstrapped
@@ -16,6 +16,8 @@ struct Scenario: Equatable {
   var origin = Origin.bootstrapped
   /// The additional delay of messages to every third machine.
   var linkDelay = Duration.zero
+  /// Whether single faults with a certain outcome take the place of the random ones.
+  var isDrill = false
 
   var hasDistantMembers: Bool { linkDelay > .zero }
   var clients: Int { hasDistantMembers ? 18 : 6 }
@@ -36,6 +38,7 @@ extension Scenario {
     case 6: self.init(origin: .forced)
     case 8: self.init(linkDelay: delay)
     case 10: self.init(origin: entropy.next(below: 2) == 0 ? .restored : .forced, linkDelay: delay)
+    case 14: self.init(isDrill: true)
     default: self.init()
     }
   }

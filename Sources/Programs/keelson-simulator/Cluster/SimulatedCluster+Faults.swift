@@ -41,6 +41,7 @@ extension SimulatedCluster {
     case .clockJump: return jump(victim)
     case .tickBurst: queue.plan(.burst(victim.id), at: now)
     case .isolation: isolate(victim)
+    case .reset: resetConnections(of: below(2) == 0 ? leader ?? victim : victim)
     case .split: split()
     case .weather:
       network.weather = SimulatedNetwork.Conditions(
@@ -127,8 +128,8 @@ extension SimulatedCluster {
 
   /// Crashes the leader, makes two members campaign at once, and crashes voters during the election.
   private func duel() {
-    // Start the campaigns just after the election timeout has expired.
-    let begin = settings.electionMilliseconds * 1_050
+    // Start the campaigns just before the followers would elect a successor in their order.
+    let begin = settings.electionMilliseconds * 800
     if let leader { crash(leader, losingPower: true, downMilliseconds: 60 + below(300)) }
     let voters = members.filter { $0.isUp && $0.busyUntil <= now }
     guard voters.count > 1 else { return }

@@ -16,6 +16,8 @@ final class SimulatedCluster {
     case message(Message, PeerIntroduction)
     case greeting(PeerIntroduction, to: MemberID)
     case refusedAsRemoved(MemberID, by: MemberID)
+    case reset(MemberID, at: MemberID)
+    case down(MemberID, at: MemberID)
     case chunk(RaftSnapshotChunk, SnapshotTransfers.Transfer)
     case chunkTaken(SnapshotTransfers.Transfer, number: UInt32, isTaken: Bool)
     case snapshotArrived(IncomingRaftSnapshot, MemberID, incarnation: Int)
@@ -84,7 +86,10 @@ final class SimulatedCluster {
   /// Initial members with new disks that could bootstrap a cluster together, until a member with data has reached them.
   var unwarnedFounders: [MemberID] = []
 
-  init(seed: UInt64, plantedBug: PlantedBug? = nil, joinBug: JoinBug? = nil) {
+  init(
+    seed: UInt64, plantedBug: PlantedBug? = nil, joinBug: JoinBug? = nil,
+    successionBug: SuccessionBug? = nil
+  ) {
     self.seed = seed
     self.plantedBug = plantedBug
     entropy = SeededEntropy(seed: seed)
@@ -94,7 +99,9 @@ final class SimulatedCluster {
     let isPlain = scenario == Scenario()
     var settings = SimulatedSettings(entropy, forwards: seed % 4 == 1 || !isPlain)
     settings.joinBug = joinBug
+    settings.successionBug = successionBug
     if scenario.hasDistantMembers { settings.tuneForDistance() }
+    if scenario.isDrill { settings.tuneForDrills() }
     // The values that mimic WAL records target the log's first segment, so make that segment large.
     if hasForgers { (settings.segmentBytes, settings.directIO) = (1 << 20, DirectIOLayout()) }
     self.settings = settings
@@ -138,7 +145,9 @@ final class SimulatedCluster {
   }
 
   /// Whether fault injection is suspended.
-  var areFaultsSuspended: Bool { isHealing || rollback != nil || !unwarnedFounders.isEmpty }
+  var areFaultsSuspended: Bool {
+    isHealing || scenario.isDrill || rollback != nil || !unwarnedFounders.isEmpty
+  }
 
   func member(_ id: MemberID) -> SimulatedMember { members[Int(id.rawValue) - 1] }
   func below(_ bound: Int) -> Int { Int(entropy.next(below: UInt64(bound))) }
@@ -168,7 +177,8 @@ final class SimulatedCluster {
   /// Runs with faults for a while, then heals them and requires progress.
   func run(seconds: Int) -> Report {
     let begin = now
-    run(until: now + .seconds(seconds))
+    if scenario.isDrill { runDrills(until: begin + .seconds(seconds)) }
+    run(until: begin + .seconds(seconds))
     if violation == nil { heal() }
     if violation == nil { finish() }
     report.seeds = 1
@@ -199,6 +209,10 @@ final class SimulatedCluster {
       if !wait(id, event) { receive(nil, from: sender, at: member(id)) }
     case .refusedAsRemoved(let id, let other):
       if !wait(id, event) { step(member(id), .removalKnown(by: other)) }
+    case .reset(let other, let id):
+      if !wait(id, event) { step(member(id), .unreachable(other)) }
+    case .down(let other, let id):
+      if !wait(id, event) { takeReport(ofDown: other, at: member(id)) }
     case .chunk(let chunk, let transfer):
       if wait(transfer.to, event) { return }
       take(chunk, transfer)
@@ -343,6 +357,7 @@ final class SimulatedCluster {
     count(\.crashes)
     interruptLogWrite(at: member, losingPower: losingPower)
     member.close(losingPower: losingPower, entropy)
+    if !losingPower { reportEnd(of: member) }
     transfers.readers = transfers.readers.filter { $0.key.from != member.id }
     queue.plan(.restart(member.id), at: now + .milliseconds(downMilliseconds))
   }

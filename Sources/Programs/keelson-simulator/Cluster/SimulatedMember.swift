@@ -217,6 +217,7 @@ final class SimulatedMember {
     #if DEBUG || PLANTED_BUGS
       replica.plantedBug = plantedBug
       replica.joinBug = settings.joinBug
+      replica.successionBug = settings.successionBug
     #endif
     self.replica = replica
   }

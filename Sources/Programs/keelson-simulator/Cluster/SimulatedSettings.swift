@@ -31,6 +31,7 @@ struct SimulatedSettings {
   /// The time that each sync takes in addition on every second machine.
   var syncDelay: Duration
   var joinBug: JoinBug?
+  var successionBug: SuccessionBug?
 
   init(_ entropy: SeededEntropy, forwards: Bool) {
     self.forwards = forwards
@@ -73,6 +74,13 @@ struct SimulatedSettings {
     raft = RaftSettings(electionTicks: 12, heartbeatTicks: 1)
     chunkBytes = ReplicaLimits.stateChunkBytes
     hasSlowEngines = false
+  }
+
+  /// Gives all members the same timeouts and fast engines, so that only a fault changes the leader.
+  mutating func tuneForDrills() {
+    tuneForDistance()
+    hasSkewedFlags = false
+    voters = voters < 5 ? 3 : 5
   }
 
   /// Draws the number of voters, most often three.

@@ -37,6 +37,8 @@ final class MemberPeerHandler: PeerHandler {
 
   func unreachable(_ member: MemberID) { shared.queue.add(.unreachable(member)) }
 
+  func down(_ member: MemberID) { shared.queue.add(.down(member)) }
+
   func refused(by member: MemberID, _ refusal: PeerRefusal) {
     if refusal.code == .otherHistory {
       changeDirectory { $0.noteConflict(with: member) }

@@ -46,6 +46,10 @@ public protocol PeerHandler: AnyObject, Sendable {
   /// Reports that recent messages to a peer may be lost. Must not block.
   func unreachable(_ member: MemberID)
 
+  /// Reports that a peer has closed its connections and accepts no new one, as after a crash. Repeated for each
+  /// attempt to connect. Must not block.
+  func down(_ member: MemberID)
+
   /// Reports that a peer has rejected this member, for example because it was removed. Called for each attempt. Must
   /// not block.
   func refused(by member: MemberID, _ refusal: PeerRefusal)

@@ -98,6 +98,7 @@ extension ReplicaLoop {
     for peerEvents in contents.peerEvents {
       switch peerEvents {
       case .unreachable(let member): replica.step(.unreachable(member), into: &effects)
+      case .down(let member): replica.step(.down(member, now), into: &effects)
       case .again(let submission): park(submission)
       case .forwardRefused(let refusals):
         replica.step(.forwardRefused(refusals), into: &effects)

@@ -19,7 +19,10 @@ extension RaftNode {
     } else {
       repeatNotices()
       retryReads(into: &effects)
-      if electionElapsed >= electionTimeout {
+      if succession.isOpen || electionElapsed >= settings.electionTicks {
+        loseLeader(into: &effects)
+      }
+      if electionElapsed >= electionTimeout, !awaitsSuccession {
         electionElapsed = 0
         // A leader cannot serve until it has applied all committed entries, so a lagging member skips every other
         // election.
@@ -59,23 +62,22 @@ extension RaftNode {
   mutating func resetElectionTimeout() {
     electionElapsed = 0
     electionTimeout = settings.electionTicks + random.next(below: settings.electionTicks)
+    succession = Succession()
   }
 
-  /// Whether a leader was heard from within the election timeout, so that an election would only be disruptive.
-  private var hasLiveLeader: Bool {
-    leader != .none && electionElapsed < settings.electionTicks
-  }
+  /// Whether the leader is neither silent nor reported down, so that an election would only be disruptive.
+  private var hasLiveLeader: Bool { leader != .none && !succession.isOpen }
 
   // MARK: Campaigning
 
   /// Whether the member may campaign: it is a voter, and no committed membership change is waiting to be applied.
-  private var canCampaign: Bool {
+  var canCampaign: Bool {
     configuration.isVoter(id) && !log.hasCommittedMembership && installing == nil
       && recoveryStatus == .normal
   }
 
   /// Whether the state machine has not yet applied all entries that it was told to apply.
-  private var isBehind: Bool { log.lastApplied < log.handedToApply }
+  var isBehind: Bool { log.lastApplied < log.handedToApply }
 
   mutating func campaign() {
     guard role != .leader, canCampaign else { return }
@@ -88,7 +90,7 @@ extension RaftNode {
     requestVotes(isPreVote: true, isTransfer: false, term: currentTerm.next)
   }
 
-  private mutating func becomeCandidate(isTransfer: Bool) {
+  mutating func becomeCandidate(isTransfer: Bool) {
     currentTerm = currentTerm.next
     role = .candidate
     leader = .none
@@ -100,7 +102,7 @@ extension RaftNode {
     requestVotes(isPreVote: false, isTransfer: isTransfer, term: currentTerm)
   }
 
-  private mutating func requestVotes(isPreVote: Bool, isTransfer: Bool, term: Term) {
+  mutating func requestVotes(isPreVote: Bool, isTransfer: Bool, term: Term) {
     let request = VoteRequest(
       last: log.last, isPreVote: isPreVote, isTransfer: isTransfer, committed: log.lastCommitted)
     for voter in configuration.voters where voter != id {
@@ -176,7 +178,10 @@ extension RaftNode {
     switch message.content {
     case .voteRequest(let request):
       // While there is a live leader, ignore disruptive candidates, such as a removed member.
-      if hasLiveLeader, !request.isTransfer { return false }
+      if hasLiveLeader, !request.isTransfer {
+        postpone(message, request)
+        return false
+      }
       if request.isPreVote { return true }
     case .voteResponse(let response):
       // A granted pre-vote carries a term that has not started yet.
@@ -228,7 +233,8 @@ extension RaftNode {
     let isFree =
       votedFor == candidate || (votedFor == .none && leader == .none)
       || (request.isPreVote && term > currentTerm)
-    let isGranted = isFree && request.last.isUpToDate(with: log.last)
+    let isEligible = isFree && request.last.isUpToDate(with: log.last)
+    let isGranted = isEligible && (!request.isPreVote || favors(candidate, request))
     let response = response(to: request, isGranted: isGranted)
     if request.isPreVote {
       // The vote that waits for the disk may still decide the current election, which a new one would void.
@@ -248,7 +254,9 @@ extension RaftNode {
   ) {
     let outcome: VoteCount.Outcome?
     if response.isPreVote {
-      guard role == .preCandidate, !response.isGranted || term == currentTerm.next else { return }
+      guard !response.isGranted || term == currentTerm.next else { return }
+      if succession.isOpen, response.isGranted { return countForSuccession(member) }
+      guard role == .preCandidate else { return }
       preVotes.add(member, isGranted: response.isGranted)
       outcome = preVotes.outcome(configuration)
     } else {
@@ -280,6 +288,7 @@ extension RaftNode {
       becomeFollower(term: currentTerm, leader: leader, &effects)
     }
     electionElapsed = 0
+    if !has(.lastingSuspicion) { succession = Succession() }
     return true
   }
 

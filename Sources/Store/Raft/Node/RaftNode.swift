@@ -102,6 +102,7 @@ public struct RaftNode: Sendable {
   /// The last start of replication that this member has answered without waiting for its disk.
   var answeredProbe: (term: Term, attempt: UInt32)?
   var commitLag = CommitLag()
+  var succession = Succession()
   /// The snapshot that is being installed.
   var installing: SnapshotMetadata?
   /// The lowest index of a snapshot from which this member may recover, once it has been demoted.
@@ -136,6 +137,7 @@ public struct RaftNode: Sendable {
   #if DEBUG || PLANTED_BUGS
     /// A deliberate bug that tests must detect.
     package var plantedBug: PlantedBug?
+    package var successionBug: SuccessionBug?
   #endif
 
   /// Creates a follower from its durable state.
@@ -288,6 +290,7 @@ public struct RaftNode: Sendable {
       snapshotSent(to: member, last: last, into: &effects)
     case .installed(let mark): installed(mark)
     case .unreachable(let member): unreachable(member)
+    case .down(let member): noteDown(member, into: &effects)
     case .removalKnown(let member): noteRemovalKnown(by: member)
     case .demoted(let member, let instance): restore(member, instance)
     case .admitted(let member, let instance): admit(member, instance)
@@ -321,12 +324,22 @@ public struct RaftNode: Sendable {
     #endif
   }
 
+  @inline(__always)
+  func has(_ bug: SuccessionBug) -> Bool {
+    #if DEBUG || PLANTED_BUGS
+      successionBug == bug
+    #else
+      false
+    #endif
+  }
+
   /// Traps if the node's state is inconsistent.
   public func checkInvariants() {
     log.checkInvariants()
     invariant(
       log.last.term <= currentTerm, "an entry of term \(log.last.term) in term \(currentTerm)")
     invariant(role != .leader || leader == id, "a leader that follows \(leader)")
+    invariant(role == .follower || !succession.isOpen, "a \(role) that has lost its leader")
     invariant(
       role == .leader || progress.isEmpty, "a \(role) that keeps \(progress.count) followers")
   }

@@ -46,7 +46,7 @@ extension Replica {
     node.step(event, into: &raftEffects)
     // A truncation lowers the index, and must do so before the entries that replace it are applied.
     if !has(.engineAhead) { store.loggedIndex = node.stableIndex }
-    // A failed leader is given up within its term, before the pre-vote. A transfer skips that.
+    // After a transfer or a successful first round of pre-votes, the next leader is only a vote away.
     if hadLeader, node.currentTerm != term { successionTicks = configuration.raft.electionTicks }
     if wasLeader, node.role != .leader { endServing(into: &effects) }
   }

@@ -136,6 +136,9 @@ public final class Replica {
       }
     }
     package var joinBug: JoinBug?
+    package var successionBug: SuccessionBug? {
+      didSet { node.successionBug = successionBug }
+    }
   #endif
   /// The members that are receiving a snapshot, each with an index that its snapshot covers. Later entries are kept in
   /// the log, or the receiver would immediately need another snapshot.
@@ -356,6 +359,9 @@ public final class Replica {
       stepRaft(.snapshotSent(to: member, last: last), into: &effects)
     case .forwardRefused(let refusals): refuse(refusals, into: &effects)
     case .unreachable(let member): stepRaft(.unreachable(member), into: &effects)
+    case .down(let member, let now):
+      advance(to: now)
+      stepRaft(.down(member), into: &effects)
     case .removalKnown(let member): stepRaft(.removalKnown(by: member), into: &effects)
     case .transferLeadership(let member):
       if isStopping {

@@ -110,6 +110,8 @@ public enum ReplicaEvent: Sendable {
   case snapshotSent(to: MemberID, last: LogIndex?)
   /// Recent messages to a member may have been lost.
   case unreachable(MemberID)
+  /// A member's process seems to have ended. The report may be wrong, late or repeated.
+  case down(MemberID, MonotonicTime)
   /// Another member rejects this member's messages, because this member was removed from the cluster.
   case removalKnown(by: MemberID)
   /// The leader rejected forwarded proposals, or they were certainly not sent.

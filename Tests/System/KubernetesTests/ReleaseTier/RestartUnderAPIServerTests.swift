@@ -11,6 +11,24 @@ struct RestartUnderAPIServerTests {
   func rollingRestart() async throws {
     let cluster = try await KubernetesCluster(members: 3)
     let server = try await APIServer(on: cluster)
+    try await expectNoError(at: server, on: cluster, members: [0, 1, 2], signal: SIGTERM)
+  }
+
+  /// A request that the killed member itself has received fails with its connection.
+  @Test("fails no request at the other members when the leader is killed")
+  func crash() async throws {
+    let cluster = try await KubernetesCluster(members: 3)
+    let leader = try await cluster.leader()
+    let survivors = cluster.clientPorts.filter { $0 != cluster.clientPorts[leader] }
+    let server = try await APIServer(on: cluster, ports: survivors)
+    try await cluster.moveLeader(to: leader)
+    try await expectNoError(at: server, on: cluster, members: [leader], signal: SIGKILL)
+  }
+
+  /// Restarts members one after another, while clients create objects.
+  private func expectNoError(
+    at server: APIServer, on cluster: KubernetesCluster, members: [Int], signal: Int32
+  ) async throws {
     let object = #"{"metadata":{"generateName":"c-"}}"#
     let url = "https://127.0.0.1:\(server.port)/api/v1/namespaces/default/configmaps"
     // Unlike kubectl, curl repeats nothing. It sends one request for each number in the URL.
@@ -30,9 +48,9 @@ struct RestartUnderAPIServerTests {
       try await waitUntil("more writes", seconds: 60) { statuses().count > count + 100 }
     }
 
-    for member in 0..<3 {
+    for member in members {
       try await waitForWrites()
-      try await cluster.restart(by: SIGTERM, member: member)
+      try await cluster.restart(by: signal, member: member)
     }
     try await waitForWrites()
     #expect(Set(statuses()) == ["201"], "\(server.log.suffix(3_000))")
