@@ -14,12 +14,16 @@ struct RunningCluster: MeasuredTarget {
   /// The election timeout, which is the default of both Keelson and etcd.
   static let electionMilliseconds = 1_000
 
-  /// Describes three members, which each use two consecutive ports, starting at `port`.
+  /// Returns the client ports of three members. Each has its peer port above that.
+  static func clientPorts(from port: Int) -> [Int] { (0..<3).map { port + 2 * $0 } }
+
+  /// Describes three members, whose ports start at `port`.
   init(_ program: ServerProgram, folder: String, port: Int, group: any EventLoopGroup) throws {
     name = program.name
-    let ports = (0..<3).map { (name: "m\($0 + 1)", client: port + 2 * $0) }
-    let cluster = ports.map { "\($0.name)=http://127.0.0.1:\($0.client + 1)" }.joined(
-      separator: ",")
+    let ports = Self.clientPorts(from: port).enumerated().map { (name: "m\($0 + 1)", client: $1) }
+    let cluster = ports.map { "\($0.name)=\(program.link.advertisedURL(port: $0.client + 1))" }
+      .joined(
+        separator: ",")
     members = try ports.map { name, port in
       let own = "\(folder)/\(program.name)-\(name)"
       try SystemFile.makeFolder(own)

@@ -4,6 +4,7 @@ struct ServerProgram: Sendable {
   let name: String
   let path: String
   var security: ServerSecurity?
+  var link = PeerLink.plain
   /// Flags in addition to those that Keelson and etcd share.
   var flags: [String] = []
 
@@ -13,12 +14,12 @@ struct ServerProgram: Sendable {
   {
     let name = name ?? self.name
     let client = "\(security == nil ? "http" : "https")://127.0.0.1:\(port)"
-    let peer = "http://127.0.0.1:\(port + 1)"
     let members = cluster.map { ["--initial-cluster", $0] } ?? []
     return [
       "--name", name, "--data-dir", folder,
       "--listen-client-urls", client, "--advertise-client-urls", client,
-      "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
+      "--listen-peer-urls", link.listenURL(port: port + 1),
+      "--initial-advertise-peer-urls", link.advertisedURL(port: port + 1),
       "--quota-backend-bytes", "\(16 * 1024 * 1024 * 1024)",
     ] + members + (security?.flags ?? []) + flags
   }

@@ -5,6 +5,8 @@ internal import KeelsonHTTPTransport
 struct ServerSecurity: Sendable {
   /// The server flags, which are the same for Keelson and etcd.
   let flags: [String]
+  /// The flags with which members use the server's certificate among each other.
+  let peerFlags: [String]
   let tls: TLSConfiguration
 
   /// Creates the keys and certificates in a directory.
@@ -25,6 +27,7 @@ struct ServerSecurity: Sendable {
       "--cert-file", path("server.crt"), "--key-file", path("server.key"),
       "--trusted-ca-file", path("ca.crt"), "--client-cert-auth",
     ]
+    peerFlags = flags.map { $0.hasPrefix("--") ? "--peer-" + $0.dropFirst(2) : $0 }
     tls = .client(
       authorityFile: path("ca.crt"), certificateFile: path("root.crt"),
       privateKeyFile: path("root.key"))

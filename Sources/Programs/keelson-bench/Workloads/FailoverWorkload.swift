@@ -4,114 +4,162 @@ internal import KeelsonPrimitives
 internal import NIOCore
 internal import Synchronization
 
-/// Repeatedly kills the leader under load, and measures how long writes are unavailable.
+/// Repeatedly kills or freezes the leader under load, and measures how long writes are unavailable.
 struct FailoverWorkload: Sendable {
-  private static let clients = 30
+  private enum Fault: String, CaseIterable {
+    case crash
+    /// Like a machine without power, a stopped process closes no connection.
+    case freeze
+
+    var signal: Int32 { self == .crash ? SIGKILL : SIGSTOP }
+  }
+
+  private struct Pause {
+    var milliseconds: Double
+    var failedPuts: Int
+  }
+
+  /// The time between two puts, and so the resolution of the measurement.
+  private static let intervalMilliseconds = 5
 
   func run(_ bench: Bench) async throws {
-    let kills = bench.isQuick ? 2 : 50
-    // etcd is only measured for comparison, so fewer kills suffice.
-    let counts = [kills, bench.isQuick ? 1 : 15]
     var table = Table(
       title: "Failover",
       text: """
-        The leader of three members is killed (SIGKILL) while \(Self.clients) clients write, and \
-        is then started again. The time is measured from the kill to the first successful put that \
-        began after it. A client whose put fails tries the next member after 5 ms. The election \
-        timeout is \(RunningCluster.electionMilliseconds) ms.
+        The leader of three members is killed (SIGKILL) or frozen (SIGSTOP), and later started \
+        again. A client starts a put at one of the other members every \
+        \(Self.intervalMilliseconds) ms, without waiting for earlier ones. The pause lasts from \
+        the signal until a put that began after it has succeeded. A put has failed if it gets an \
+        error, or no response within \(SteadyPuts.timeoutSeconds) s. The election timeout is \
+        \(RunningCluster.electionMilliseconds) ms.
         """,
-      columns: ["", "kills", "least ms", "median ms", "p98 ms", "greatest ms"])
-    for (program, count) in zip(bench.programs, counts) {
-      let times = try await bench.withClusters([program]) { clusters in
-        try await measure(bench, clusters[0], kills: count)
+      columns: [
+        "", "fault", "between members", "rounds", "least ms", "median ms", "greatest ms",
+        "failed puts",
+      ])
+    let rounds = bench.isQuick ? 1 : 7
+    for link in PeerLink.allCases {
+      for program in bench.programs {
+        try await withCluster(bench, program, link) { cluster in
+          for fault in Fault.allCases {
+            var pauses: [Pause] = []
+            for _ in 0..<rounds {
+              guard bench.hasTime else { throw BenchError("out of time for failovers") }
+              pauses.append(try await measure(fault, in: cluster))
+            }
+            let times = pauses.map(\.milliseconds).sorted()
+            table.rows.append(
+              [program.name, fault.rawValue, link.rawValue, "\(rounds)"]
+                + [times[0], times.median, times[rounds - 1]].map { $0.rounded(to: 0) }
+                + ["\(pauses.reduce(0) { $0 + $1.failedPuts })"])
+          }
+        }
       }
-      let sorted = times.sorted()
-      guard let first = sorted.first, let last = sorted.last else { continue }
-      let most = sorted[max(0, (sorted.count * 49 + 49) / 50 - 1)]
-      table.rows.append(
-        [program.name, "\(times.count)"]
-          + [first, sorted.median, most, last].map { $0.rounded(to: 0) })
     }
     bench.log("failover: \(table.rows)")
     bench.report.add(table)
   }
 
-  private func measure(
-    _ bench: Bench, _ cluster: RunningCluster, kills: Int
-  ) async throws -> [Double] {
-    let keys = KeySpace("failover", count: 1_000, valueBytes: 1_024)
-    let writes = FirstWrite()
-    let clients = (0..<Self.clients).map { number in
-      Task { await Self.write(cluster, keys, number, writes) }
+  private func withCluster(
+    _ bench: Bench, _ program: ServerProgram, _ link: PeerLink,
+    _ body: (RunningCluster) async throws -> Void
+  ) async throws {
+    var relays: [any Channel] = []
+    defer { for relay in relays { relay.close(promise: nil) } }
+    for port in RunningCluster.clientPorts(from: bench.clusterPort) where link == .delayed {
+      let relay = try await DelayingRelay.listen(
+        on: port + 1 + PeerLink.relayOffset, to: port + 1,
+        delay: .milliseconds(PeerLink.delayMilliseconds), group: bench.group)
+      relays.append(relay)
     }
-    defer { for client in clients { client.cancel() } }
-    var times: [Double] = []
-    for _ in 0..<kills {
-      guard bench.hasTime else { throw BenchError("out of time after \(times.count) failovers") }
-      let leader = cluster.members[try await cluster.leader()]
-      try await Task.sleep(for: .milliseconds(300))
-      try leader.signal(SIGKILL)
-      writes.begin()
-      times.append(try await writes.first(seconds: 60) * 1_000)
-      try await leader.stop(SIGKILL)
-      try leader.launch()
-      try await leader.waitUntilServing()
+
+    try await bench.withFolder { folder in
+      var program = program
+      program.link = link
+      if link == .tls {
+        program.flags += try ServerSecurity(folder: folder).peerFlags
+      }
+      try await bench.withClusters([program]) { try await body($0[0]) }
     }
-    return times
+    for relay in exchange(&relays, with: []) { try await relay.close() }
   }
 
-  /// Runs a client that puts sequentially, and fails over to the next member on an error.
-  private static func write(
-    _ cluster: RunningCluster, _ keys: KeySpace, _ number: Int, _ writes: FirstWrite
-  ) async {
-    var order = KeyOrder(seed: UInt64(number))
-    var index = number
-    while !Task.isCancelled {
-      index += 1
-      guard
-        let connection = try? await cluster.members[index % cluster.members.count].connect()
-      else {
-        try? await Task.sleep(for: .milliseconds(5))
-        continue
-      }
-      while !Task.isCancelled {
-        let begin = ProcessClock.now
-        let request = Requests.put(keys.key(order.next(below: keys.count)), keys.value)
-        let response = try? await connection.unary(
-          Methods.put, message: request, deadline: .now() + .milliseconds(500))
-        guard response != nil else { break }
-        writes.succeeded(begunAt: begin)
-      }
-      await connection.close()
-      try? await Task.sleep(for: .milliseconds(5))
+  private func measure(_ fault: Fault, in cluster: RunningCluster) async throws -> Pause {
+    // The member that was started last may still be connecting.
+    try await Task.sleep(for: .seconds(1))
+    let leader = cluster.members[try await cluster.leader()]
+    var connections: [ClientConnection] = []
+    for member in cluster.members where member !== leader {
+      connections.append(try await member.connect())
     }
+
+    let puts = SteadyPuts()
+    let client = Task { [connections] in
+      await puts.run(on: connections, every: .milliseconds(Self.intervalMilliseconds))
+    }
+    defer { client.cancel() }
+    try await Task.sleep(for: .milliseconds(300))
+    try leader.signal(fault.signal)
+    puts.noteFault()
+    let seconds = try await puts.pause(atMostSeconds: 60)
+
+    let failedPuts = await client.value
+    for connection in connections { await connection.close() }
+    try await leader.stop(SIGKILL)
+    try await leader.start()
+    return Pause(milliseconds: seconds * 1_000, failedPuts: failedPuts)
   }
 }
 
-/// Records when the first write that started after `begin()` succeeded.
-private final class FirstWrite: Sendable {
+/// Starts puts at a fixed rate, until one that began after a fault has succeeded.
+private final class SteadyPuts: Sendable {
   private struct State {
-    var since = 0.0
-    var end: Double?
+    var fault: Double?
+    var pause: Double?
   }
+
+  /// Long enough for an election after twice the election timeout.
+  static let timeoutSeconds: Int64 = 3
+
   private let state = Mutex(State())
 
-  func begin() { state.withLock { $0 = State(since: ProcessClock.now) } }
+  func noteFault() { state.withLock { $0.fault = ProcessClock.now } }
 
-  func succeeded(begunAt begin: Double) {
-    state.withLock { state in
-      if state.end == nil, begin >= state.since { state.end = ProcessClock.now }
+  /// Returns the number of failed puts, once all have ended.
+  func run(on connections: [ClientConnection], every interval: Duration) async -> Int {
+    let keys = KeySpace("failover", count: 1_000, valueBytes: 1_024)
+    return await withTaskGroup(of: Bool.self) { group in
+      var number = 0
+      while !Task.isCancelled, state.withLock({ $0.pause == nil }) {
+        let connection = connections[number % connections.count]
+        let request = Requests.put(keys.key(number % keys.count), keys.value)
+        group.addTask { await self.put(request, on: connection) }
+        number += 1
+        try? await Task.sleep(for: interval)
+      }
+      return await group.reduce(0) { $0 + ($1 ? 0 : 1) }
     }
   }
 
-  /// Waits for the first write, and returns the seconds since `begin()`.
-  func first(seconds: Double) async throws -> Double {
+  private func put(_ request: Bytes, on connection: ClientConnection) async -> Bool {
+    let begin = ProcessClock.now
+    let response = try? await connection.unary(
+      Methods.put, message: request, deadline: .now() + .seconds(Self.timeoutSeconds))
+    guard response != nil else { return false }
+    state.withLock { state in
+      guard state.pause == nil, let fault = state.fault, begin >= fault else { return }
+      state.pause = ProcessClock.now - fault
+    }
+    return true
+  }
+
+  /// Waits for the end of the pause, and returns its seconds.
+  func pause(atMostSeconds seconds: Double) async throws -> Double {
     let deadline = ProcessClock.now + seconds
     while ProcessClock.now < deadline {
-      let state = state.withLock { $0 }
-      if let end = state.end { return end - state.since }
+      if let pause = state.withLock({ $0.pause }) { return pause }
       try await Task.sleep(for: .milliseconds(5))
     }
-    throw BenchError("no write succeeds \(Int(seconds)) s after the leader was killed")
+    throw BenchError("no put succeeds \(Int(seconds)) s after the loss of the leader")
   }
 }
