@@ -17,6 +17,9 @@ inputs:
   check-access-args:
     description: Further flags for `keelsonctl kube check-access`, with quotes as in a shell.
     default: ""
+  accepted:
+    description: The findings that do not fail the job, if this file exists. `keelsonctl kube check-access --write-accepted` writes it.
+    default: .github/keelson-accepted.yaml
   upload:
     description: 'Whether to upload the results to code scanning, which needs the permission `security-events: write`.'
     default: "true"
@@ -38,6 +41,7 @@ runs:
       env:
         MANIFESTS: ${{ inputs.path }}
         VALIDATE_ARGS: ${{ inputs.validate-args }}
+        ACCEPTED: ${{ inputs.accepted }}
         CHECK_ACCESS_ARGS: ${{ inputs.check-access-args }}
       run: PATH="$RUNNER_TEMP/keelson/bin:$PATH" bash "$GITHUB_ACTION_PATH/deploy/check-manifests"
 

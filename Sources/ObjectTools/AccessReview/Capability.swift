@@ -113,6 +113,7 @@ typealias RoleName = RBACIndex.RoleName
 extension RoleName {
   var type: ResourceType { namespace.isEmpty ? .clusterRoles : .roles }
   var title: ByteString { name.isEmpty ? "a new \(type.kind)" : "\(type.kind) \(name)" }
+  var fullTitle: ByteString { namespace.isEmpty ? title : "Role \(namespace)/\(name)" }
 }
 
 extension RoleGrant {

@@ -21,9 +21,10 @@ extension ClusterAccess {
     }
 
     var findings = Findings(unseen: unseen + inventory.unseen, isIncomplete: isIncomplete)
+    let idle = partsWithoutEffect(grants, await kinds())
     findings.open =
       escalations.sorted { $0.subject < $1.subject } + grants.compactMap(publicGrant) + wildcards
-      + danglingBindings(grants, inventory)
+      + danglingBindings(grants, inventory) + idle
     if etcd?.isEnabled == false {
       findings.notes.append(
         "the etcd API has no authentication: every client that it accepts can become cluster-admin")
@@ -66,7 +67,7 @@ extension ClusterAccess {
       guard let role = roles[id] else { return [] }
       // An inherited rule is reported for the role that it comes from.
       let inherited = inheritedRules(of: id)
-      let title = id.namespace.isEmpty ? id.title : "Role \(id.namespace)/\(id.name)"
+      let title = id.fullTitle
       var defaults = Self.defaults.rules(ofRole: id.name, in: id.namespace) ?? []
       if id.name.hasPrefix("keelson:backup-") {
         defaults.append(
@@ -79,6 +80,29 @@ extension ClusterAccess {
         Finding(
           check: .wildcard, subject: title, message: "allows \($0.summary)",
           cause: .rule($0, ofRole: title))
+      }
+    }
+  }
+
+  private func partsWithoutEffect(_ grants: [RoleGrant], _ kinds: ResourceTable) -> [Finding] {
+    let bound = Dictionary(grouping: grants, by: \.roleName)
+    return roleNames.flatMap { id -> [Finding] in
+      // The default roles of every release have rules for the resources of earlier ones.
+      guard let role = roles[id],
+        role.string("metadata", "labels", "kubernetes.io/bootstrapping") != "rbac-defaults"
+      else { return [] }
+
+      let rules = PolicyRule.all(of: role)
+      let check = RuleEffect(
+        kinds: kinds, index: index, namespace: id.namespace, rules: rules, grants: bound[id] ?? [])
+      let inherited = inheritedRules(of: id)
+      var seen: Set<ByteString> = []
+      return rules.filter { !inherited.contains($0) }.flatMap { rule in
+        check.defects(of: rule).map(\.message).filter { seen.insert($0).inserted }.map {
+          Finding(
+            check: .noEffect, subject: id.fullTitle, message: $0,
+            cause: .rule(rule, ofRole: id.fullTitle))
+        }
       }
     }
   }

@@ -26,6 +26,11 @@ struct ClusterInventory {
   /// The Pod Security levels that allow any pod.
   static let openLevels = ["", "privileged"]
   private static let cronJobs = ResourceType.builtIn("cronjobs")
+  /// Every cluster runs such a pod for its network, although few repositories have its manifest.
+  private static let nodeAgent = Pod(
+    title: "a privileged pod in kube-system (such as kube-proxy)",
+    privileges: PodPrivileges(mountsToken: false, reachesNode: true), referencedKeys: [],
+    namePrefix: "kube-proxy-")
 
   private(set) var unseen: [ByteString] = []
   /// The Pod Security level of each namespace, which is empty if it has none.
@@ -73,6 +78,9 @@ struct ClusterInventory {
       if type.isA(.secrets) { unseen.append("secrets: \(reason)") } else { unread.append(type) }
     }
     for (type, object) in source.traits.replacedObjects { add(object, type, isManifest: true) }
+    if isOffline {
+      pods["kube-system", default: []].append(Self.nodeAgent)
+    }
 
     let plurals = unread.map(\.plural).joined(separator: ", ")
     if !unread.isEmpty { unseen.append("some \(plurals); they are assumed to exist") }

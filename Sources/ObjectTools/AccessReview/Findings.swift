@@ -3,7 +3,6 @@ package import KeelsonDocuments
 internal import KeelsonManifests
 internal import KeelsonObjectPrinting
 package import KeelsonPrimitives
-internal import KeelsonStoredObjects
 
 /// Something in a cluster's RBAC that an administrator should look at.
 package struct Finding {
@@ -13,6 +12,7 @@ package struct Finding {
     case escalation, `public`, wildcard, stale
     case missingRole = "missing-role"
     case missingAccount = "missing-account"
+    case noEffect = "no-effect"
   }
 
   var check: Check
@@ -33,7 +33,7 @@ package struct Finding {
     switch check {
     case .escalation, .public: .high
     case .missingRole, .missingAccount: .medium
-    case .wildcard, .stale: .low
+    case .wildcard, .noEffect, .stale: .low
     }
   }
 
@@ -85,38 +85,6 @@ package struct Findings {
   /// Drops the findings about missing roles and accounts, for input that is only part of a cluster.
   package mutating func dropMissingReferences() {
     open.removeAll { $0.check == .missingRole || $0.check == .missingAccount }
-  }
-
-  /// Sets aside the findings that a file lists. An entry that matches none is a finding itself.
-  /// - Parameter document: the same file with its positions.
-  package mutating func accept(_ file: Value, named name: ByteString, _ document: SourceNode?)
-    throws
-  {
-    guard let entries = file["accepted"]?.elements else {
-      throw SourceFailure("it must have the list \"accepted\"")
-    }
-    for (number, entry) in entries.enumerated() {
-      let (subject, reason) = (entry.string("subject"), entry.string("reason"))
-      guard let check = Finding.Check(rawValue: entry.string("check")), !subject.isEmpty,
-        !reason.isEmpty, entry.object?.members.count == 3
-      else {
-        let fields = "a known check, a subject and a reason"
-        throw SourceFailure("entry \(number + 1) must have exactly \(fields)")
-      }
-
-      let matches = open.indices.filter { open[$0].check == check && open[$0].subject == subject }
-      for index in matches { open[index].reason = reason }
-      if matches.isEmpty {
-        let message = "is accepted for \(check.rawValue), but has no such finding"
-        let position = document?["accepted"]?.elements?.dropFirst(number).first?.position
-        open.append(
-          Finding(
-            check: .stale, subject: subject, message: message, location: (name, position ?? .start))
-        )
-      }
-    }
-    (accepted, open) = (open.filter { $0.reason != nil }, open.filter { $0.reason == nil })
-    notes.append("accepted findings: \(accepted.count)")
   }
 
   package var report: ReviewReport {

@@ -19,7 +19,7 @@ package struct Right: Hashable {
         < (right.namespace, right.group ?? "~", right.resource, right.name)
     }
 
-    fileprivate var parts: (resource: ByteString, subresource: ByteString) {
+    var parts: (resource: ByteString, subresource: ByteString) {
       let base = resource.utf8.prefix { $0 != UInt8(ascii: "/") }
       let rest = resource.utf8.dropFirst(base.count + 1)
       return (ByteString(decoding: base), ByteString(decoding: rest))

@@ -184,6 +184,16 @@ cases:
   bindings: [group/system:authenticated view, group/system:unauthenticated view default, bob absent]
   findings: ["public: ClusterRoleBinding b0", "public: RoleBinding default/b1", "wildcard: Role default/ann-default", "missing-role: ClusterRoleBinding b2"]
 
+- name: a cluster has nodes and a privileged pod, even if its manifests have none
+  grants:
+    monitoring: get nodes/proxy
+    support: create pods/exec
+    system kube-system: patch pods
+    one-pod: create pods/exec core web-0
+    tenant default: create pods/exec
+    viewer: get pods,pods/log,nodes,nodes/metrics
+  chains: ["User monitoring: node-proxy node", "User support: exec node", "User system: exec node"]
+
 - name: etcd's users
   objects: [*confined, *cd]
   bindings: [*deployer]

@@ -16,7 +16,7 @@ struct RecoveryAllowances: ParsableArguments {
   @Flag(help: "Allow objects to return into another namespace of the same name.")
   var intoNewNamespace = false
 
-  @Flag(help: "Write even if controllers may then delete these objects, or others.")
+  @Flag(help: "Write even if controllers may then delete objects, or a finalizer does not finish.")
   var force = false
 
   func add(to request: inout RecoveryRequest) {

@@ -1,6 +1,5 @@
 internal import ArgumentParser
 internal import KeelsonAccessReview
-internal import KeelsonDescriptors
 internal import KeelsonDocuments
 internal import KeelsonManifestRepositories
 internal import KeelsonManifests
@@ -13,13 +12,14 @@ struct KubeCheckAccess: AsyncParsableCommand {
     abstract: "Finds risky roles and bindings, and paths to cluster-admin.",
     usage: "\(Invocation.kube) check-access [options]",
     discussion: """
-      It reports wildcards, bindings to missing roles or service accounts, grants to anonymous or \
-      all users, and each subject that can become cluster-admin, with the steps. Unchanged default \
-      roles are left out. The exit code is 1 with findings, 2 if the check fails or cannot read \
-      all roles and bindings, 128 for a wrong command line, and otherwise 0.
+      It reports wildcards, rules that allow nothing, bindings to missing roles or service accounts, \
+      grants to anonymous or all users, and each subject that can become cluster-admin, with the \
+      steps. Unchanged default roles are left out. The exit code is 1 with findings, 2 if the check \
+      fails or cannot read all roles and bindings, 128 for a wrong command line, and otherwise 0.
       """,
     examples: [
       "\(Invocation.kube) check-access",
+      "\(Invocation.kube) check-access -R -f manifests/ --write-accepted accepted.yaml",
       "\(Invocation.kube) check-access -R -f manifests/ --accepted accepted.yaml",
     ])
 
@@ -33,10 +33,7 @@ struct KubeCheckAccess: AsyncParsableCommand {
     help: "The lowest severity that gives exit code 1: low, medium, high or never.")
   var failOn = "low"
 
-  @Option(
-    valueName: "file", help: "A list of accepted findings, each with a reason.", completion: .file()
-  )
-  var accepted: String?
+  @OptionGroup var acceptance: AcceptanceOptions
 
   @Option(
     valueName: "glob", help: "With -f, skip the files and folders that match; may be repeated.")
@@ -62,28 +59,16 @@ struct KubeCheckAccess: AsyncParsableCommand {
       throw Failure.badArguments("--fail-on must be low, medium, high or never")
     }
 
+    try acceptance.checkFlags()
+
     var findings: Findings
     do {
       findings = try await check()
     } catch { throw Failure(.badConnection, Failure(error).message, cause: error) }
-    if let accepted {
-      do {
-        guard let text = Descriptor.contents(of: accepted) else {
-          throw Failure(
-            .error, "it cannot be read; check the path in --accepted, and its permissions")
-        }
-        var document: SourceNode?
-        LoadedFile(name: "", bytes: text).forEachObject { document = document ?? $0 }
-        try findings.accept(
-          OrderedValue(yaml: text, limits: DocumentLimits()).value, named: ByteString(accepted),
-          document)
-      } catch let error as SyntaxError {
-        throw Failure(.badConnection, "\(accepted):\(error.position): \(error.message)")
-      } catch { throw Failure(.badConnection, "\(accepted): \(Failure(error).message)") }
-    }
+    try acceptance.apply(to: &findings)
 
     if review.output == "sarif" {
-      let input = review.manifests.first ?? accepted
+      let input = review.manifests.first ?? acceptance.accepted
       Output.write(
         findings.sarif(about: input.map(ByteString.init)).indentedJSON + [UInt8(ascii: "\n")])
     } else {

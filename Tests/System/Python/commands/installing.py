@@ -186,6 +186,15 @@ class Action(ReleaseCase):
         self.assertEqual(result.returncode, 0, result)
         self.assertIn("cluster-admin to all users", result.stdout)
 
+        # The findings of the baseline do not fail the job.
+        baseline = {"accepted": "my accepted.yaml", "validate_args": "--exclude base", "check_access_args": "--exclude base"}
+        self.assertIn("--write-accepted my accepted.yaml", self.run_action(**baseline)[0].stdout)
+        self.command(f"{PROGRAMS}/keelsonctl kube check-access -f", "my manifests/binding.yaml", "--write-accepted=my accepted.yaml")
+        result, findings = self.run_action(**baseline)
+        self.assertEqual((result.returncode, findings), (0, {"validate": 0, "check-access": 0}), result)
+        result, findings = self.run_action(**baseline | {"check_access_args": "--exclude base --accepted missing.yaml"})
+        self.assertIn("missing.yaml: it cannot be read", result.stdout)
+
         # A check that could not run has no results, and its flags are no shell code.
         result, findings = self.run_action(validate_args="--misspelled $(touch${IFS}ran)", check_access_args="--misspelled")
         self.assertEqual((result.returncode, findings), (1, {}), result)

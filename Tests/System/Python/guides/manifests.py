@@ -30,7 +30,7 @@ class FollowAFolder(guide.Guide):
 
 class CheckInCI(guide.Guide):
     page = "manifests/check-in-ci.md"
-    codes = {"--kubernetes-version": 1, "check-access": 1}
+    codes = {"--kubernetes-version": 1, "keelson-accepted": 0, "check-access": 1}
 
 
 class SeeHistoryAndUndo(guide.Guide):

@@ -2,6 +2,7 @@
 
 import json
 import unittest
+from pathlib import Path
 
 from harness import Case, named, until
 from objects import AGGREGATED, AGGREGATION, ENFORCE, apps, pod_spec, token_secret, workload
@@ -344,6 +345,16 @@ class Paths(Case):
             result = check(accepted=invalid)
             self.assertEqual((result.returncode, result.stdout), (2, ""), invalid)
         self.assertEqual(check(f"--accepted={self.folder}/missing").returncode, 2)
+
+        baseline = self.folder / "baseline.yaml"
+        self.assertEqual([check(f"--{flag}={baseline}").returncode for flag in ["write-accepted", "accepted"]], [0, 0])
+        self.assertEqual(check(f"--write-accepted={baseline}", accepted=[path]).returncode, 128)
+        # Neither another file nor the result of an incomplete check is written over.
+        texts = [Path(files).read_text(), baseline.read_text()]
+        self.assertEqual(check(f"--write-accepted={files}").returncode, 2)
+        ambiguous = cluster.write(manifest("Namespace", named("default")), confined())
+        self.assertEqual(cluster.attempt("kube", "check-access", "-f", ambiguous, f"--write-accepted={baseline}").returncode, 2)
+        self.assertEqual([Path(files).read_text(), baseline.read_text()], texts)
 
         (self.folder / "top/below").mkdir(parents=True)
         (self.folder / "top/empty.yaml").write_text("")

@@ -1,0 +1,41 @@
+import KeelsonAccessReview
+import KeelsonDocuments
+import KeelsonPrimitives
+import Testing
+
+@Suite("The baseline of accepted findings")
+struct AcceptedFindingsTests {
+  private func parse(_ text: ByteString) throws -> Value {
+    try OrderedValue(yaml: Bytes(text.utf8), limits: DocumentLimits()).value
+  }
+
+  /// Returns the findings for a role with a wildcard rule for each resource.
+  private func findings(_ resources: ByteString...) async throws -> Findings {
+    let rules = resources.map { "'* \($0)'" as ByteString }.joined(separator: ", ")
+    return try await ReviewCase(fields: parse("{grants: {ann: [\(rules)]}}")).access().findings()
+  }
+
+  @Test("lets only new findings fail, also those of the same role")
+  func newFindings() async throws {
+    var first = try await findings("configmaps", "services")
+    let baseline = try first.acceptAll(replacing: nil)
+    #expect(!first.reach(.low))
+
+    var later = try await findings("configmaps", "endpoints")
+    try later.accept(baseline, named: "accepted.yaml", nil)
+    #expect(later.report.items.map { $0.string("message") } == ["allows * endpoints"])
+    #expect(later.report.notes.last?.contains("that are gone: 1") == true)
+  }
+
+  @Test("keeps the reasons that still apply, and drops the other entries")
+  func update() async throws {
+    let kept: ByteString =
+      "{check: wildcard, subject: ClusterRole ann, message: allows * configmaps, reason: Its own.}"
+    let earlier = try parse("{accepted: [\(kept), {check: public, subject: gone, reason: Old.}]}")
+    let added: ByteString =
+      "{check: wildcard, subject: ClusterRole ann, message: allows * services}"
+
+    var present = try await findings("configmaps", "services")
+    #expect(try present.acceptAll(replacing: earlier) == parse("{accepted: [\(kept), \(added)]}"))
+  }
+}
