@@ -280,7 +280,7 @@ livenessProbe:
   periodSeconds: 10
   timeoutSeconds: 15
   failureThreshold: 8
-# The probe of /readyz, which removes the member from the Services' endpoints.
+# The probe of /readyz, which removes the member from the Services' endpoints. It also fails if the member's disk hangs.
 readinessProbe:
   periodSeconds: 5
   timeoutSeconds: 15

@@ -14,6 +14,7 @@ final class StatusPages: HTTPHandler {
   private let scrapes: ScrapeQueue
   private let recentMetrics: RecentMetrics
   private let linearizableRead: SharedHealthCheck
+  private let safeToStop: SharedHealthCheck
   private let healthSuccesses: Counter
   private let healthFailures: Counter
 
@@ -28,6 +29,9 @@ final class StatusPages: HTTPHandler {
         let status = error == .noLeader ? .noLeader : error.map { CallStatus($0) }
         done(status?.message)
       }
+    }
+    safeToStop = SharedHealthCheck(timeout: member.configuration.requestTimeout) { done in
+      member.checkSafeToStop(done)
     }
     healthSuccesses = metrics.counter(
       "etcd_server_health_success", help: "Requests to /health that found no problem.")
@@ -57,6 +61,10 @@ final class StatusPages: HTTPHandler {
       let included = query.all("include")
       let checks = Check.readiness.filter { !$0.isOptional || included.contains($0.rawValue) }
       probe(checks, query, responder)
+    case "/readyz/safe_to_stop":
+      safeToStop.run(for: responder) { obstacle in
+        self.report([("safe_to_stop", obstacle)], isVerbose: query.contains("verbose"), responder)
+      }
     case "/version":
       respond(
         200, "application/json",
@@ -84,7 +92,8 @@ final class StatusPages: HTTPHandler {
   }
 
   private static let paths: Set<ByteString> = [
-    "/health", "/livez", "/readyz", "/version", "/metrics", "/metrics/recent", "/debug/vars",
+    "/health", "/livez", "/readyz", "/readyz/safe_to_stop", "/version", "/metrics",
+    "/metrics/recent", "/debug/vars",
   ]
 
   static func isPage(_ path: ByteString) -> Bool { paths.contains(path) || check(path) != nil }
@@ -153,14 +162,14 @@ final class StatusPages: HTTPHandler {
     case serializableRead = "serializable_read"
     case linearizableRead = "linearizable_read"
     case nonLearner = "non_learner"
-    case kubernetes, mirror, shutdown
+    case disk, kubernetes, mirror, shutdown
 
     /// Whether /readyz makes the check only if its parameter `include` names it.
-    var isOptional: Bool { self == .kubernetes || self == .mirror }
+    var isOptional: Bool { [.disk, .kubernetes, .mirror].contains(self) }
 
     static let liveness = [Check.serializableRead]
     static let readiness = [
-      Check.dataCorruption, .serializableRead, .linearizableRead, .nonLearner, .kubernetes,
+      Check.dataCorruption, .serializableRead, .linearizableRead, .nonLearner, .disk, .kubernetes,
       .mirror, .shutdown,
     ]
   }
@@ -172,7 +181,7 @@ final class StatusPages: HTTPHandler {
     let wanted = checks.filter { !excluded.contains($0.rawValue) }
     let isVerbose = query.contains("verbose")
     let report: SharedHealthCheck.Completion = { failure in
-      let results = wanted.map { ($0, self.failure(of: $0, linearizableRead: failure)) }
+      let results = wanted.map { ($0.rawValue, self.failure(of: $0, linearizableRead: failure)) }
       self.report(results, isVerbose: isVerbose, responder)
     }
     guard wanted.contains(.linearizableRead) else { return report(nil) }
@@ -180,10 +189,12 @@ final class StatusPages: HTTPHandler {
     linearizableRead.run(for: responder, completion: report)
   }
 
-  private func report(_ results: [(Check, String?)], isVerbose: Bool, _ responder: HTTPResponder) {
+  private func report(
+    _ results: [(ByteString, String?)], isVerbose: Bool, _ responder: HTTPResponder
+  ) {
     let failed = results.contains { $0.1 != nil }
     let list = results.map { check, failure in
-      failure.map { "[-]\(check.rawValue) failed: \($0)\n" } ?? "[+]\(check.rawValue) ok\n"
+      failure.map { "[-]\(check) failed: \($0)\n" } ?? "[+]\(check) ok\n"
     }.joined()
     // As in etcd, the list of checks appears only on failure or with `verbose`.
     let text = failed ? list + "\n" : isVerbose ? list + "ok\n" : "ok\n"
@@ -196,6 +207,10 @@ final class StatusPages: HTTPHandler {
     }
     switch check {
     case .dataCorruption: return problem(.dataCorruption)
+    case .disk:
+      // The clients of a sole member have nowhere else to go, and can still read.
+      let isFailing = member.stalledStorage != nil && member.members.count > 1
+      return isFailing ? "the disk has stopped completing writes" : nil
     case .kubernetes: return problem(.kubernetesUnavailable)
     case .mirror: return problem(.mirrorBehind)
     case .shutdown: return problem(.shuttingDown)

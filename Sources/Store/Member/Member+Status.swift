@@ -11,6 +11,8 @@ extension Member {
   public var status: MemberStatus {
     let cluster = shared.cluster.withLock { $0 }
     let logicalBytes = store.logicalBytes
+    // Read before the revision, which must not be one from before the arrival of the data.
+    let errors = shared.statusErrors
     return MemberStatus(
       cluster: self.cluster, member: id,
       leader: MemberID(shared.leader.load(ordering: .relaxed)),
@@ -22,7 +24,7 @@ extension Member {
       // Report at least the logical size: changes that the engine has not flushed take about that space in the log.
       sizeOnDiskBytes: max(store.engine.sizeOnDisk, logicalBytes), logicalBytes: logicalBytes,
       quotaBytes: configuration.quotaBytes,
-      alarms: cluster.alarms, errors: shared.statusErrors, isReady: isReady)
+      alarms: cluster.alarms, errors: errors, isReady: isReady)
   }
 
   /// The current Raft term, for response headers. Cost: one atomic load.
@@ -96,6 +98,9 @@ extension Member {
 
   /// Whether the log's syncs have been slow for a while. A sync that has not returned counts too.
   package var hasSlowDisk: Bool { logSyncs.isSlow(at: clock.now()) }
+
+  /// The storage that has stopped making writes durable, if any.
+  package var stalledStorage: StalledStorage? { shared.watchdog.stalledStorage }
 
   /// Whether a running peer has another history. Such a peer connects, or refuses, every second.
   package var isSplit: Bool {

@@ -37,6 +37,7 @@ public final class Member: Sendable {
   private let deletionThread: MemberThread
   private let replicaThread: MemberThread
   private let standbyThread: MemberThread
+  private let followerReadThread: MemberThread
   private let watchdogThread: MemberThread
   private let valueThread: MemberThread?
   private let closing: Mutex<Closing>
@@ -106,6 +107,9 @@ public final class Member: Sendable {
     deletionThread = try MemberThread("keelson-delete") { deletions.run() }
     replicaThread = try MemberThread("keelson-replica") { replica.run() }
     standbyThread = try MemberThread("keelson-replica") { replica.standBy() }
+    followerReadThread = try MemberThread("keelson-catchup") {
+      shared.followerReader.run(reportingTo: shared.queue)
+    }
     watchdogThread = try MemberThread("keelson-monitor") { shared.watchdog.run(shared) }
     shared.inlineRunner.open(replica)
     periodicTasks.tick(clock.now())
@@ -325,6 +329,8 @@ public final class Member: Sendable {
       replicaThread.join()
       standbyThread.join()
       shared.inlineRunner.close()
+      shared.followerReader.stop()
+      followerReadThread.join()
       shared.servesReads.store(false, ordering: .releasing)
       shared.serves.store(false, ordering: .releasing)
       shared.messenger.withLock { $0 = nil }

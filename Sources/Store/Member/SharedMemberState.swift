@@ -19,6 +19,8 @@ final class SharedMemberState: Sendable {
     let applied = Atomic<UInt64>(0)
     let refused = Atomic<UInt64>(0)
     let batches = Atomic<UInt64>(0)
+    /// The steps that the engine thread has completed. An idle one completes two a second.
+    let engineSteps = Atomic<UInt64>(0)
     let engineFlushes = Atomic<UInt64>(0)
     let engineFlushNanoseconds = Atomic<UInt64>(0)
     let expiredLeases = Atomic<UInt64>(0)
@@ -33,6 +35,7 @@ final class SharedMemberState: Sendable {
   let watches: WatchHub
   let queue = SubmissionQueue(bound: ReplicaLimits.queuedProposals)
   let engineWork: EngineWork
+  let followerReader = FollowerReader()
   let usageSamples = UsageSamples()
   let delayedWrites = DelayedWrites()
   /// Lets threads that queue work run the replica's loop themselves.
@@ -84,6 +87,8 @@ final class SharedMemberState: Sendable {
   let commitIndex = Atomic<UInt64>(0)
   let appliedIndex = Atomic<UInt64>(0)
   let flushedIndex = Atomic<UInt64>(0)
+  /// The first entry that waits for the log's disk, or 0.
+  let unsyncedIndex = Atomic<UInt64>(0)
   /// Whether linearizable reads need no round trip to peers.
   let servesReads = Atomic<Bool>(false)
   /// Whether a ReadIndex round is in flight. New reads then need no signal, because the end of the round drains the
@@ -153,6 +158,8 @@ final class SharedMemberState: Sendable {
     commitIndex.store(replica.commitIndex.rawValue, ordering: .relaxed)
     appliedIndex.store(replica.appliedIndex.rawValue, ordering: .relaxed)
     flushedIndex.store(replica.flushedIndex.rawValue, ordering: .relaxed)
+    let hasUnsynced = replica.stableIndex < replica.lastIndex
+    unsyncedIndex.store(hasUnsynced ? replica.stableIndex.next.rawValue : 0, ordering: .relaxed)
     counters.expiredLeases.store(replica.expiredLeases, ordering: .relaxed)
     servesReads.store(replica.servesReadsLocally, ordering: .releasing)
     serves.store(replica.isAvailable, ordering: .releasing)
@@ -240,7 +247,8 @@ final class SharedMemberState: Sendable {
 
   /// The errors in the member's status.
   var statusErrors: [String] {
-    problems.withLock { $0 }
+    (hasData.load(ordering: .acquiring) ? [] : ["the member does not have the cluster's data yet"])
+      + problems.withLock { $0 }
       + peerDirectory.withLock { $0.conflicts }.map {
         "member \($0) has data of another history of this cluster; see the log"
       }

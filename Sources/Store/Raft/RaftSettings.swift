@@ -18,7 +18,7 @@ public struct RaftSettings: Hashable, Sendable {
   public var unsyncedBytes = RaftLimits.raftUnsyncedBytes
   /// The maximum size of durable entries cached in memory for followers. Older ones are read from the log.
   public var windowBytes: Int
-  /// The maximum size of one log read for a follower, which bounds how long a step blocks.
+  /// The maximum size of one log read for a follower.
   public var loadBytes: Int
   /// The maximum number of reads awaiting confirmation. More are rejected.
   public var waitingReads: Int

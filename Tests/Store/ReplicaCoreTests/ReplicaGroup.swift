@@ -31,6 +31,8 @@ final class ReplicaGroup {
     var write: (work: LogWrite, ticks: Int)?
     /// How often it has handed over its leadership because of its disk.
     var handovers = 0
+    /// The reads of the log that wait for the disk. While this is nil, each read is done at once.
+    var heldReads: [FollowerRead]?
 
     init(_ id: MemberID) {
       self.id = id
@@ -130,6 +132,8 @@ final class ReplicaGroup {
       case .fatal(let line), .reinitialize(let line): machine.end = line
       case .forward(_, let proposals): machine.forwarded += proposals
       case .diskFarBehind: machine.handovers += 1
+      case .readLog(let read) where machine.heldReads != nil: machine.heldReads?.append(read)
+      case .readLog(let read): step(machine, .logRead(read.run()))
       case .retired: machine.hasRetired = true
       case .prepareLog(let work):
         work.run()

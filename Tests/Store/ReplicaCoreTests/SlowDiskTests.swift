@@ -119,6 +119,62 @@ struct SlowDiskTests {
     }
   }
 
+  @Test("hand over from a stalled leader, to the member that is not stalled", arguments: 0...1)
+  func stalled(sound: Int) throws {
+    let scene = try Scene()
+    for machine in scene.group.machines where machine !== scene.followers[sound] {
+      machine.replica?.isDiskStalled = true
+    }
+    for _ in 0..<120 {
+      try scene.load(ticks: 1)
+      #expect(scene.group.leader !== scene.followers[1 - sound])
+    }
+    #expect(scene.group.leader === scene.followers[sound])
+  }
+
+  @Test("go on writing most of the time if all are stalled")
+  func allStalled() throws {
+    let scene = try Scene()
+    for machine in scene.group.machines { machine.replica?.isDiskStalled = true }
+    var written = 0
+    for _ in 0..<200 {
+      if try scene.put() { written += 1 }
+      scene.group.tick()
+    }
+    #expect(written >= 150)
+  }
+
+  @Test(
+    "serve while the leader reads its log for a lagging follower, even if it drops that part",
+    arguments: [false, true])
+  func followerRead(isDropped: Bool) throws {
+    let scene = try Scene {
+      $0.raft.windowBytes = 0
+      $0.catchUpBytes = 0
+      $0.catchUpEntries = 0
+    }
+    let (group, leader, lagging) = (scene.group, scene.leader, scene.followers[0])
+    let replica = try #require(leader.replica)
+    group.loses = { $0.to == lagging.id }
+    for _ in 0..<20 { try scene.put(bytes: 10_000) }
+    leader.heldReads = []
+    group.loses = { _ in false }
+    group.tick(2)
+    let read = try #require(leader.heldReads.take()?.first)
+    #expect(try scene.put())
+    #expect(scene.reads(at: leader))
+
+    if isDropped {
+      // Later segments overwrite the files that the read is about.
+      group.step(leader, .engineFlushed(through: replica.appliedIndex))
+      for _ in 0..<20 { try scene.put(bytes: 10_000) }
+    }
+    group.step(leader, .logRead(read.run()))
+    group.tick()
+    #expect(leader.end == nil)
+    #expect((lagging.replica?.appliedIndex == replica.appliedIndex) == !isDropped)
+  }
+
   @Test("keep their leader if no majority has faster disks", arguments: [3, 12, 30, 47])
   func noFlapping(syncTicks: Int) throws {
     for fastFollowers in 0...1 {

@@ -23,7 +23,7 @@ extension World {
       case .prepareLog(let work): if below(2) == 0 { work.run() }
       case .writeToEngine, .clusterChanged, .statusChanged, .accessChanged, .tokenIssued, .send,
         .sendSnapshot, .installSnapshot, .forward, .reinitialize, .contradicted, .retired,
-        .superseded, .diskFarBehind:
+        .superseded, .diskFarBehind, .readLog:
         break
       }
     }

@@ -12,20 +12,23 @@ struct SlowDisks: Sendable {
     #include <dlfcn.h>
     #include <stdio.h>
     #include <stdlib.h>
+    #include <string.h>
     #include <unistd.h>
 
-    static long delay_milliseconds(void) {
+    static long delay_milliseconds(int synced) {
       long delay = 0;
+      char part[64], link[64], path[4096] = "";
       FILE *file = fopen(getenv("SYNC_DELAY_FILE"), "re");
       if (!file) return 0;
-      if (fscanf(file, "%ld", &delay) != 1) abort();
+      if (fscanf(file, "%ld %63s", &delay, part) != 2) abort();
       fclose(file);
-      return delay;
+      snprintf(link, sizeof link, "/proc/self/fd/%d", synced);
+      return readlink(link, path, sizeof path - 1) > 0 && strstr(path, part) ? delay : 0;
     }
 
     #define WRAP(name) \
       int name(int file) { \
-        for (long waited = 0; waited < delay_milliseconds(); waited += 10) usleep(10000); \
+        for (long waited = 0; waited < delay_milliseconds(file); waited += 10) usleep(10000); \
         return ((int (*)(int))dlsym(RTLD_NEXT, #name))(file); \
       }
 
@@ -51,8 +54,10 @@ struct SlowDisks: Sendable {
   }
 
   /// Delays every sync that a member starts from now on, also after a restart.
-  func delay(_ node: Node, by delay: Duration) throws {
-    try Data("\(Int(delay / .milliseconds(1)))".utf8).write(to: file(of: node), options: .atomic)
+  /// - Parameter part: only files whose path contains this are delayed.
+  func delay(_ node: Node, by delay: Duration, in part: String = "/") throws {
+    try Data("\(Int(delay / .milliseconds(1))) \(part)".utf8).write(
+      to: file(of: node), options: .atomic)
   }
 
   func freeze(_ node: Node) throws { try delay(node, by: Self.forever) }

@@ -122,7 +122,8 @@ struct ChartTests {
         chart.flags.first { $0.hasPrefix("--listen-metrics-urls=http://") })
       #expect(address.hasSuffix(":\(Int(port))"), "\(name)")
       for (probe, page) in [
-        ("startup", "/livez"), ("liveness", "/livez"), ("readiness", "/readyz?include=kubernetes"),
+        ("startup", "/livez"), ("liveness", "/livez"),
+        ("readiness", "/readyz?include=kubernetes&include=disk"),
       ] {
         let request = chart.member[probe + "Probe"]["httpGet"]
         #expect(request["path"].text == page, "\(name): \(probe)")

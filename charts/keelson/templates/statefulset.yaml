@@ -212,7 +212,8 @@ spec:
             {{- toYaml .Values.livenessProbe | nindent 12 }}
           readinessProbe:
             httpGet:
-              path: /readyz?include=kubernetes
+              # A pod with a stalled disk uses up the disruption budget, so that no other one is evicted.
+              path: /readyz?include=kubernetes&include=disk
               port: metrics
             {{- toYaml .Values.readinessProbe | nindent 12 }}
           {{- with .Values.resources }}

@@ -25,6 +25,7 @@ final class SimulatedCluster {
     case tick(MemberID, incarnation: Int)
     case burst(MemberID)
     case logWrite(LogWrite, MemberID, incarnation: Int)
+    case logRead(FollowerRead, MemberID, incarnation: Int)
     case powerLoss(MemberID, incarnation: Int)
     case flushed(MemberID, incarnation: Int)
     case restart(MemberID)
@@ -237,6 +238,9 @@ final class SimulatedCluster {
     case .logWrite(let write, let id, let incarnation):
       guard member(id).incarnation == incarnation, member(id).isUp else { return }
       if !wait(id, event) { complete(write, at: member(id)) }
+    case .logRead(let read, let id, let incarnation):
+      guard member(id).incarnation == incarnation, member(id).isUp else { return }
+      if !wait(id, event) { step(member(id), .logRead(read.run())) }
     case .powerLoss(let id, let incarnation):
       if areFaultsSuspended || member(id).incarnation != incarnation { return }
       crash(member(id), losingPower: true, downMilliseconds: 1 + below(300))
@@ -292,6 +296,7 @@ final class SimulatedCluster {
       if replica.role == .leader { renewMeanwhile(at: member) }
       step(member, .timer(time))
     }
+    member.replica?.isDiskStalled = member.hungUntil > now && !areFaultsSuspended
     step(member, .tick(time))
     member.hub?.tick(now: time.nanoseconds)
     if member.ticks % (settings.raft.electionTicks / 2) == 0 { dial(from: member) }
@@ -432,6 +437,10 @@ final class SimulatedCluster {
       while member.hub?.publish(through: revision) == false {}
     case .flushEngine: beginFlush(member)
     case .prepareLog(let work): work.run()
+    case .readLog(let read):
+      queue.plan(
+        .logRead(read, member.id, incarnation: member.incarnation),
+        at: now + diskLatency(of: member))
     case .fatal(let line): died(member, line)
     case .reinitialize(let reason): notice(member, reason)
     case .contradicted(let other, let index):

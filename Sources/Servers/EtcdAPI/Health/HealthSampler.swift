@@ -33,8 +33,16 @@ final class HealthSampler: Sendable {
   }
 
   private func checkSyncs() -> Problem? {
+    let stalled = member.stalledStorage
+    let logDirectory = stalled == .engine ? nil : member.configuration.logDirectory
+    let directory = logDirectory ?? member.configuration.dataDirectory
+    if stalled != nil {
+      return Problem(
+        .diskSlow, .error, "the disk has stopped completing writes",
+        advice: "A quorum cannot rely on this member. Check its disk before you stop another one.",
+        details: [.init("directory", directory)])
+    }
     guard member.hasSlowDisk else { return nil }
-    let directory = member.configuration.logDirectory ?? member.configuration.dataDirectory
     return Problem(
       .diskSlow, .warning, "the disk is slow or hangs",
       advice: "Writes wait only if a majority of the members has slow disks. Check this disk.",

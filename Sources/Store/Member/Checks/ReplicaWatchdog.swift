@@ -1,7 +1,7 @@
 internal import KeelsonReplicaCore
 internal import Synchronization
 
-/// Runs a member's `Availability`, and tells the observers when clients must leave.
+/// Runs a member's `Availability` and `DurableProgress`, and tells the observers when clients must leave.
 ///
 /// A replica that hangs cannot notice that the cluster goes on without it. So the watchdog has a
 /// thread of its own, which waits neither for the disk nor for the store's lock. Thread-safe.
@@ -12,15 +12,19 @@ final class ReplicaWatchdog: Sendable {
   }
 
   private let state: Mutex<State>
+  private let progress: Mutex<DurableProgress>
   private let hasCause = Atomic<Bool>(false)
   private let wake = FutexSignal()
 
   init(electionTimeoutMilliseconds: Int) {
     let availability = Availability(electionTimeoutMilliseconds: electionTimeoutMilliseconds)
     state = Mutex(State(availability: availability))
+    progress = Mutex(DurableProgress(electionTimeoutMilliseconds: electionTimeoutMilliseconds))
   }
 
   var isHung: Bool { state.withLock { $0.availability.cause == .hung } }
+
+  var stalledStorage: StalledStorage? { progress.withLock { $0.stalled } }
 
   /// Whether clients are being sent away. Cost: one atomic load.
   var isUnavailable: Bool { hasCause.load(ordering: .acquiring) }
@@ -71,6 +75,17 @@ final class ReplicaWatchdog: Sendable {
       let needsChecks = state.withLock { $0.availability.needsChecks }
       let milliseconds = needsChecks ? Availability.checkMilliseconds : 1_000
       wake.wait(timeoutNanoseconds: Int64(milliseconds) * 1_000_000)
+      sampleProgress(of: shared, afterMilliseconds: isInstalling ? 0 : milliseconds)
+    }
+  }
+
+  private func sampleProgress(of shared: SharedMemberState, afterMilliseconds interval: Int) {
+    let unsynced = shared.unsyncedIndex.load(ordering: .relaxed)
+    let steps = shared.counters.engineSteps.load(ordering: .relaxed)
+    progress.withLock {
+      $0.sample(
+        unsyncedIndex: unsynced == 0 ? nil : unsynced, engineSteps: steps,
+        afterMilliseconds: interval)
     }
   }
 

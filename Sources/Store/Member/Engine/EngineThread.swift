@@ -82,7 +82,7 @@ final class EngineThread: @unchecked Sendable {
   /// Does all pending work. Returns false if the engine failed with a possibly transient error.
   private func runPendingWork() -> Bool {
     let now = clock.now()
-    shared.engineWork.runPreparation()
+    betweenSteps()
     shared.engineWork.writeSmallFiles()
     shared.engineWork.removeRetired()
     periodic(now)
@@ -106,6 +106,12 @@ final class EngineThread: @unchecked Sendable {
     }
     guard compact() else { return false }
     return defragment()
+  }
+
+  /// Counts a step for `DurableProgress`, unless the disk is full, and runs the work that must not wait for a long task.
+  private func betweenSteps() {
+    if problem == nil { shared.counters.engineSteps.add(1, ordering: .relaxed) }
+    shared.engineWork.runPreparation()
   }
 
   /// Proposes an automatic compaction if one is due. Only the leader does, because a compaction applies to all members.
@@ -138,7 +144,7 @@ final class EngineThread: @unchecked Sendable {
   /// them.
   private func evictValues() {
     while shared.store.evictValues(), !shared.engineWork.isStopping {
-      shared.engineWork.runPreparation()
+      betweenSteps()
       // Stop evicting while writes wait for the engine, because they have priority.
       if shared.engineWork.isBacklogged(for: 0) { return }
     }
@@ -176,7 +182,7 @@ final class EngineThread: @unchecked Sendable {
           nanoseconds: (clock.now() - begin).saturatingNanoseconds)
       }
       guard isUnfinished else { break }
-      shared.engineWork.runPreparation()
+      betweenSteps()
       // Serve pending writes and flush requests between compaction steps.
       let feedBegin = clock.now()
       guard feed() else { return false }
@@ -209,7 +215,7 @@ final class EngineThread: @unchecked Sendable {
     while isUnfinished, !shared.engineWork.isStopping {
       let isDone = attempt { () throws(StoreError) in isUnfinished = try shared.store.purge() }
       guard isDone else { return false }
-      shared.engineWork.runPreparation()
+      betweenSteps()
       if shared.engineWork.isBacklogged(for: 0) {
         guard feed() else { return false }
         shared.admitDelayedWrites(at: clock.now())
@@ -273,7 +279,7 @@ final class EngineThread: @unchecked Sendable {
   /// wait for all of it.
   private func reclaim() -> Bool {
     let isPurged = attempt { () throws(StoreError) in
-      try shared.store.purgeAll { shared.engineWork.runPreparation() }
+      try shared.store.purgeAll { betweenSteps() }
     }
     guard isPurged else { return false }
     let floor = shared.store.finishedCompactRevision
@@ -285,7 +291,7 @@ final class EngineThread: @unchecked Sendable {
     for (first, end) in zip([StoreLayout.firstKey(.zero)] + boundaries, boundaries + [last]) {
       if shared.engineWork.isStopping { return true }
       guard reclaim(.records, from: first, to: end) else { return false }
-      shared.engineWork.runPreparation()
+      betweenSteps()
       guard feed() else { return false }
       evictValues()
       shared.admitDelayedWrites(at: clock.now())

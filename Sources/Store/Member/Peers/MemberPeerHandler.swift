@@ -159,6 +159,7 @@ final class MemberPeerHandler: PeerHandler {
         return reply(.failure(PeerRefusal(.unavailable, "the member is starting")))
       }
       return reply(.success(upgrades.report(finalizes: payload == [1]).encoded))
+    case .standing: return reply(.success([shared.standing.rawValue]))
     case .report:
       let refusal = PeerRefusal(.unavailable, "the member is busy, starting or stopping")
       return shared.report { reply($0.map { .success($0) } ?? .failure(refusal)) }

@@ -7,6 +7,9 @@ internal import Synchronization
 struct MembershipChanges: Sendable {
   typealias Completion = @Sendable (Result<[ClusterMember], ProposalError>) -> Void
 
+  /// The voters that a quorum can rely on, because they respond and make writes durable.
+  private typealias Reliable = Set<MemberID>
+
   let shared: SharedMemberState
   let clock: any Clock
 
@@ -19,9 +22,9 @@ struct MembershipChanges: Sendable {
   // MARK: Changes
 
   func add(_ member: ClusterMember, by author: CommandAuthor, _ completion: @escaping Completion) {
-    decide({ refusal(toAdd: member) }, completion) {
+    decide({ refusal(toAdd: member, $0) }, completion) { reliable in
       var member = member
-      if !member.isLearner, wouldNeedNewVoter {
+      if !member.isLearner, wouldNeedNewVoter(reliable) {
         member = ClusterMember(
           id: member.id, name: member.name, peerURLs: member.peerURLs,
           clientURLs: member.clientURLs, isLearner: true, isAutoPromoted: true)
@@ -31,7 +34,7 @@ struct MembershipChanges: Sendable {
   }
 
   func remove(_ member: MemberID, by author: CommandAuthor, _ completion: @escaping Completion) {
-    decide({ refusal(toRemove: member) }, completion) {
+    decide({ refusal(toRemove: member, $0) }, completion) { _ in
       propose(.membership(.remove(member)), by: author, completion)
     }
   }
@@ -40,7 +43,7 @@ struct MembershipChanges: Sendable {
     _ member: MemberID, peerURLs: [String], by author: CommandAuthor,
     _ completion: @escaping Completion
   ) {
-    decide({ has(peerURLs, except: member) ? .peerURLExists : nil }, completion) {
+    decide({ _ in has(peerURLs, except: member) ? .peerURLExists : nil }, completion) { _ in
       propose(.memberPeerURLs(member, peerURLs), by: author, completion)
     }
   }
@@ -48,16 +51,19 @@ struct MembershipChanges: Sendable {
   /// Validates a change, and then executes or rejects it. A follower first does a linearizable read, because it may not
   /// have applied a change that another member has just acknowledged.
   private func decide(
-    _ refusal: @escaping @Sendable () -> ProposalError?, _ completion: @escaping Completion,
-    execute: @escaping @Sendable () -> Void
+    _ refusal: @escaping @Sendable (Reliable) -> ProposalError?, _ completion: @escaping Completion,
+    execute: @escaping @Sendable (Reliable) -> Void
   ) {
     let conclude: SubmissionQueue.ReadCompletion = { catchingUp in
-      switch (catchingUp, refusal()) {
-      case (.success, nil): execute()
-      case (.success, let refusal?): completion(.failure(refusal))
-      // `unhealthy` is more informative than the read's error. Other validation errors may be based on stale state.
-      case (.failure, .unhealthy?): completion(.failure(.unhealthy))
-      case (.failure(let error), _): completion(.failure(error))
+      shared.askStandings(of: voters.map(\.id)) { standings in
+        let reliable = Reliable(standings.filter { $0.value > .absent }.keys)
+        switch (catchingUp, refusal(reliable)) {
+        case (.success, nil): execute(reliable)
+        case (.success, let refusal?): completion(.failure(refusal))
+        // `unhealthy` is more informative than the read's error. Other validation errors may be based on stale state.
+        case (.failure, .unhealthy?): completion(.failure(.unhealthy))
+        case (.failure(let error), _): completion(.failure(error))
+        }
       }
     }
     if shared.isLeading || shared.leader.load(ordering: .relaxed) == 0 {
@@ -150,12 +156,12 @@ struct MembershipChanges: Sendable {
   /// Whether a quorum of the enlarged cluster would need the new voter. That would deadlock, because a new voter does
   /// not vote until a leader has confirmed it as new. It is then added as a learner, and promoted automatically. A
   /// cluster's second voter is exempt.
-  private var wouldNeedNewVoter: Bool {
-    let voters = voters
-    return voters.count > 1 && reachable(voters) < (voters.count + 1) / 2 + 1
+  private func wouldNeedNewVoter(_ reliable: Reliable) -> Bool {
+    let voters = voters.map(\.id)
+    return voters.count > 1 && voters.count(where: reliable.contains) < (voters.count + 1) / 2 + 1
   }
 
-  private func refusal(toAdd member: ClusterMember) -> ProposalError? {
+  private func refusal(toAdd member: ClusterMember, _ reliable: Reliable) -> ProposalError? {
     if has(member.peerURLs) { return .peerURLExists }
     let learners = cluster.members.count(where: \.isLearner)
     if member.isLearner, learners >= shared.configuration.maxLearners { return .tooManyLearners }
@@ -167,19 +173,19 @@ struct MembershipChanges: Sendable {
       return .notEnoughStarted
     }
     // The new member may fail to start. As in etcd 3.7, a learner counts like a voter here.
-    return wouldNeedNewVoter ? .unhealthy : nil
+    return wouldNeedNewVoter(reliable) ? .unhealthy : nil
   }
 
-  private func refusal(toRemove id: MemberID) -> ProposalError? {
+  private func refusal(toRemove id: MemberID, _ reliable: Reliable) -> ProposalError? {
     guard let member = cluster.member(id) else { return .memberNotFound }
     guard isStrict, !member.isLearner else { return nil }
     let rest = voters.filter { $0.id != id }
     if rest.isEmpty || rest.count(where: \.hasStarted) < rest.count / 2 + 1 {
       return .notEnoughStarted
     }
-    // Removing an unreachable member cannot break the quorum.
-    if !isReachable(member) { return nil }
-    return reachable(rest) < rest.count / 2 + 1 ? .unhealthy : nil
+    // Removing a member that stores nothing cannot break the quorum.
+    if !reliable.contains(id) { return nil }
+    return rest.map(\.id).count(where: reliable.contains) < rest.count / 2 + 1 ? .unhealthy : nil
   }
 
   private func refusal(toPromote id: MemberID) -> ProposalError? {
@@ -197,8 +203,6 @@ struct MembershipChanges: Sendable {
     let started = voters.count(where: \.hasStarted) + 1
     return started < (voters.count + 1) / 2 + 1 ? .notEnoughStarted : nil
   }
-
-  private func reachable(_ members: [ClusterMember]) -> Int { members.count(where: isReachable) }
 
   private func isReachable(_ member: ClusterMember) -> Bool {
     if member.id == shared.id { return true }

@@ -124,6 +124,8 @@ public struct PeerMethod: RawRepresentable, Hashable, Sendable {
   public static let release = PeerMethod(rawValue: 10)
   /// Gets what a member says about its own health.
   static let report = PeerMethod(rawValue: 11)
+  /// Gets a member's `MemberStanding`.
+  static let standing = PeerMethod(rawValue: 12)
 }
 
 /// A peer's rejection of a connection or a request.

@@ -28,6 +28,7 @@ extension ReplicaLoop {
       case .writeToEngine: hasUnwrittenRecords = true
       case .flushEngine: shared.engineWork.requestFlush()
       case .prepareLog(let work): shared.engineWork.prepare(work)
+      case .readLog(let read): shared.followerReader.add(read)
       case .clusterChanged(let cluster): clusterChanged(cluster)
       case .accessChanged(let tokens): shared.notifyAccessObserver(.changed(tokens))
       case .tokenIssued(let token, let user):

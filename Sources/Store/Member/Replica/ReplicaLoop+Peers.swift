@@ -25,6 +25,7 @@ extension ReplicaLoop {
     countLateHeartbeats(now)
     let keepsTicking = needsTicks || !parked.isEmpty || removalDeadline != nil
     nextTick = keepsTicking ? now + shared.configuration.tickInterval : nil
+    replica.isDiskStalled = shared.watchdog.stalledStorage != nil
     replica.step(.tick(now), into: &effects)
     reportAvailability()
     reportLeader(now)
@@ -99,6 +100,7 @@ extension ReplicaLoop {
       switch peerEvents {
       case .unreachable(let member): replica.step(.unreachable(member), into: &effects)
       case .down(let member): replica.step(.down(member, now), into: &effects)
+      case .logRead(let outcome): replica.step(.logRead(outcome), into: &effects)
       case .again(let submission): park(submission)
       case .forwardRefused(let refusals):
         replica.step(.forwardRefused(refusals), into: &effects)

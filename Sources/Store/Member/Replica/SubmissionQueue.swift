@@ -8,6 +8,7 @@ internal import Synchronization
 enum PeerEvent: Sendable {
   case unreachable(MemberID)
   case down(MemberID)
+  case logRead(FollowerRead.Outcome)
   /// A forwarded request had no effect, and must be retried.
   case again(Submission)
   case forwardRefused([(number: UInt64, error: ProposalError)])

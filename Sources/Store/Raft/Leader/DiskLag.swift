@@ -16,7 +16,13 @@ struct DiskLag: Sendable {
   /// ratio is at most two, because an entry waits for at most one earlier sync.
   private static let ratio = 4
 
+  /// How many election timeouts lie between a stalled leader's attempts to hand over. An attempt that
+  /// fails, as it does if all disks are stalled, blocks writes for one timeout.
+  private static let stalledTimeouts = 5
+
   private var sample: Sample?
+  /// The ticks since the election or the last transfer.
+  private var age = 0
 
   /// Starts timing an entry that has just been proposed, unless another is being timed.
   mutating func proposed(_ index: LogIndex) {
@@ -26,6 +32,7 @@ struct DiskLag: Sendable {
   }
 
   mutating func tick(committed: LogIndex, durable: LogIndex) {
+    age += 1
     guard var timed = sample.take(), timed.index > durable else { return }
     timed.ticks += 1
     if timed.commitTicks == nil, timed.index <= committed {
@@ -34,8 +41,9 @@ struct DiskLag: Sendable {
     sample = timed
   }
 
-  /// Returns whether a quorum of other members has much faster disks than the leader.
-  func isFarBehind(electionTicks: Int) -> Bool {
+  /// Returns whether a quorum of other members is likely to have much faster disks than the leader.
+  func isFarBehind(electionTicks: Int, isStalled: Bool) -> Bool {
+    if isStalled, age >= Self.stalledTimeouts * electionTicks { return true }
     guard let sample, let commitTicks = sample.commitTicks else { return false }
     return sample.ticks >= max(Self.timeouts * electionTicks, Self.ratio * commitTicks)
   }

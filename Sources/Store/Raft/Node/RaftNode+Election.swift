@@ -76,8 +76,8 @@ extension RaftNode {
       && recoveryStatus == .normal
   }
 
-  /// Whether the state machine has not yet applied all entries that it was told to apply.
-  var isBehind: Bool { log.lastApplied < log.handedToApply }
+  /// Whether the state machine has not yet applied all entries that it was told to apply, or cannot save them.
+  var isBehind: Bool { log.lastApplied < log.handedToApply || isDiskStalled }
 
   mutating func campaign() {
     guard role != .leader, canCampaign else { return }

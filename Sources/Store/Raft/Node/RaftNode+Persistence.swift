@@ -20,9 +20,10 @@ extension RaftNode {
     durableHardState.term == currentTerm && durableHardState.votedFor == votedFor
   }
 
-  /// Whether this is a leader whose disk is far behind those of a quorum, so that it should hand over.
+  /// Whether this is a leader whose disk is stalled or far behind those of a quorum, so that it should hand over.
   public var isDiskFarBehind: Bool {
-    role == .leader && diskLag.isFarBehind(electionTicks: settings.electionTicks)
+    role == .leader
+      && diskLag.isFarBehind(electionTicks: settings.electionTicks, isStalled: isDiskStalled)
   }
 
   /// Whether the disk hangs, and the cluster has committed nothing without it for as long.

@@ -73,6 +73,9 @@ public struct RaftNode: Sendable {
   /// Whether the member may have lost state. Unless this is `normal`, it neither votes nor acknowledges entries.
   public internal(set) var recoveryStatus: RecoveryStatus
 
+  /// Whether the owner has found that the log or the state machine has stopped writing.
+  public var isDiskStalled = false
+
   var log: RaftLog
   var random: SplitMix64
   var electionElapsed = 0

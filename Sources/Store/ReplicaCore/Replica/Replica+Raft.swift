@@ -66,12 +66,7 @@ extension Replica {
       completeReads(into: &effects)
     case .send(let messages): effects.append(.send(messages))
     case .load(let member, let from, let through, let maxBytes):
-      do throws(LogError) {
-        let entries = try log.entries(from: from, through: through, maxBytes: maxBytes)
-        stepNode(.loaded(for: member, entries), into: &effects)
-      } catch {
-        fail("\(error)", into: &effects)
-      }
+      beginRead(for: member, from: from, through: through, maxBytes: maxBytes, into: &effects)
     case .sendSnapshot(let member):
       snapshotsInFlight[member] = node.lastApplied
       dueSnapshots.append((member, node.lastApplied))

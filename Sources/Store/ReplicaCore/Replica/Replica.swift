@@ -53,6 +53,12 @@ public final class Replica {
   public let history: StoreHistory
   /// The wall clock time, which the owner sets before each step. If nil, no timestamps or timeline IDs are proposed.
   public var wallTime: WallTime?
+  /// Whether the log or the engine has stopped writing, which the owner sets before each tick. Such a
+  /// member hands its leadership over, and lets the others lead.
+  public var isDiskStalled: Bool {
+    get { node.isDiskStalled }
+    set { node.isDiskStalled = newValue }
+  }
   /// The lease timers, which run while this member is the leader.
   public let leases: SharedLessor
   /// Whether the log or the store has failed. The replica then does nothing more.
@@ -329,6 +335,7 @@ public final class Replica {
     case .logWritten(let now):
       advance(to: now)
       if isLogWriteDone { finishLogWrite(into: &effects) }
+    case .logRead(let outcome): finishRead(outcome, into: &effects)
     case .removeSpareLogFiles(let now):
       advance(to: now)
       removeSpareLogFiles()

@@ -95,6 +95,8 @@ public enum ReplicaEvent: Sendable {
   case timer(MonotonicTime)
   /// The write from `beginLogWrite` is done. Early or extra events are harmless.
   case logWritten(MonotonicTime)
+  /// The read of a `readLog` effect is done.
+  case logRead(FollowerRead.Outcome)
   /// Delete the log's recycled and preallocated files with its next write, because disk space is short.
   case removeSpareLogFiles(MonotonicTime)
   /// The engine has flushed all entries up to this index.
@@ -138,6 +140,8 @@ public enum ReplicaEffect: Sendable {
   /// Run this once, off the replica thread. It preallocates the next log segment, or records how far the log is synced.
   /// Only the latest of each kind matters.
   case prepareLog(LogMaintenance)
+  /// Run this off the replica thread, and report it with `logRead`. Only the latest for each member matters.
+  case readLog(FollowerRead)
   /// Send these to other members. Any state that they depend on is already durable.
   case send([Message])
   /// Forward these proposals to the leader. Report those that are rejected or not sent with `forwardRefused`. The
@@ -157,7 +161,7 @@ public enum ReplicaEffect: Sendable {
   /// This member and another have committed different entries from the given index on. Neither overwrites the other:
   /// alert an operator. May be repeated.
   case contradicted(by: MemberID, at: LogIndex)
-  /// This leader is transferring its leadership, because its disk is much slower than the others'.
+  /// This leader is transferring its leadership, because its disk is stalled, or much slower than the others'.
   case diskFarBehind(successor: MemberID)
   /// The member was removed and may stop. Unless `isHeard`, the remaining members may not know of the removal yet.
   case retired(isHeard: Bool)

@@ -1,0 +1,42 @@
+import Testing
+
+@testable import KeelsonMember
+
+@Suite("The measure of durable progress")
+struct DurableProgressTests {
+  private var progress = DurableProgress(electionTimeoutMilliseconds: 1_000)
+
+  /// Takes a sample each second, and returns the last finding.
+  private mutating func finding(
+    seconds: UInt64, unsynced: (UInt64) -> UInt64?, steps: (UInt64) -> UInt64
+  ) -> StalledStorage? {
+    for second in 0...seconds {
+      progress.sample(
+        unsyncedIndex: unsynced(second), engineSteps: steps(second), afterMilliseconds: 1_000)
+    }
+    return progress.stalled
+  }
+
+  @Test("finds no stall in an idle log, or in one that is always behind and advances")
+  mutating func sound() {
+    #expect(finding(seconds: 60, unsynced: { _ in nil }, steps: { $0 }) == nil)
+    #expect(finding(seconds: 60, unsynced: { $0 / 4 }, steps: { $0 / 4 }) == nil)
+  }
+
+  @Test("finds a log or an engine that stands for five seconds, until it moves")
+  mutating func stalls() {
+    #expect(finding(seconds: 4, unsynced: { _ in 7 }, steps: { $0 }) == nil)
+    #expect(finding(seconds: 0, unsynced: { _ in 7 }, steps: { $0 }) == .log)
+    #expect(finding(seconds: 5, unsynced: { _ in nil }, steps: { _ in 9 }) == .engine)
+    #expect(finding(seconds: 0, unsynced: { _ in nil }, steps: { _ in 10 }) == nil)
+  }
+
+  @Test("counts a member of release 0.4.0, which rejects the request for its standing")
+  func standings() {
+    for code in [PeerRefusal.Code.notLeader, .unknownMethod] {
+      #expect(MemberStanding(.failure(.refused(PeerRefusal(code, "")))) == .serving)
+    }
+    #expect(MemberStanding(.failure(.timeout)) == .absent)
+    #expect(MemberStanding(.success([1])) == .storing)
+  }
+}
