@@ -6,6 +6,9 @@ public enum CatalogScope: Hashable, Sendable {
   case all
   /// The few full backups around a point, with their segments.
   case near(RestorePoint)
+  /// The first full backup, and the part near the newest state: enough to tell where a timeline
+  /// starts and ends. If one of these backups is unusable, it is the whole timeline.
+  case ends
   /// So many of the newest full backups, with their segments.
   case newest(Int)
   /// The full backup with an ID, and all later segments.
@@ -21,7 +24,7 @@ public enum CatalogScope: Hashable, Sendable {
     case .all: return all[...]
     case .newest(let count): return all.suffix(count)
     case .backup(let id): return all.drop { $0.id != id }.prefix(2)
-    case .near(.latest): return all.suffix(3)
+    case .near(.latest), .ends: return all.suffix(3)
     case .near(.revision(let revision)): return around(all.lastIndex { $0.revision < revision })
     case .near(.time(let time)): return around(all.lastIndex { $0.seconds <= time.seconds })
     }
@@ -56,7 +59,11 @@ extension Archive {
   public func catalog(
     of timeline: TimelineID, _ scope: CatalogScope = .all, previous: TimelineCatalog? = nil
   ) throws -> TimelineCatalog {
-    try listing(of: timeline, scope, previous: previous).excludingBad()
+    let catalog = try listing(of: timeline, scope, previous: previous).excludingBad()
+    guard scope == .ends, !catalog.damaged.isEmpty || catalog.marks.contains(.shared) else {
+      return catalog
+    }
+    return try self.catalog(of: timeline, .all, previous: catalog)
   }
 
   /// Returns a catalog that shows at least the end of a timeline, and its key.
@@ -88,7 +95,8 @@ extension Archive {
 
     let selected = scope.select(names)
     var unread: [CatalogScope.Name] = []
-    for name in selected {
+    let first = names[..<selected.startIndex].prefix(scope == .ends ? 1 : 0)
+    for name in first + selected {
       let isUnchanged = [name.id + ".json", name.id + ".data"].allSatisfy {
         catalog.backupObjects[$0] == previous?.backupObjects[$0]
       }

@@ -15,7 +15,7 @@ extension RestoredMember {
     var options = try restoreOptions()
     let (archive, plan) = try open()
     // The flags may have selected the timeline without naming it. Other timelines that cannot be read stop no restore.
-    let all = try? archive.catalogs()
+    let all = try? archive.catalogs(.ends)
     if let all, let own = all.first(where: { $0.timeline == plan.base.timeline }),
       let warning = Archive.freshStart(of: own, among: all)
     {
@@ -45,7 +45,7 @@ extension RestoredMember {
       defer { meter.clear() }
       if keepsRevocations {
         later = try LaterRevocations(
-          after: plan, among: all ?? archive.catalogs(only: plan.base.timeline), in: archive,
+          after: plan, among: all ?? archive.catalogs(only: plan.base.timeline, .ends), in: archive,
           keys: keys, checkIsRunning: { try TerminationSignals.check() })
       }
       result = try create(options, keys: keys) { check in
