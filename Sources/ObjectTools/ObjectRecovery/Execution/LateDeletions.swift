@@ -83,9 +83,8 @@ extension RecoveryGoal {
       guard let index = indexes[object.key], let current = targets[index].reversal?.current,
         !current.isTerminating, current.uid == object.metadata?.uid
       else { continue }
-      let deletion = PastWrite(object.type, from: object.record, to: nil, by: nil)
       targets[index].reversal?.catchUp(with: object.record)
-      targets[index].reversal?.followSelected(deletion, to: nil)
+      targets[index].reversal?.followSelected(.deletion, to: nil)
     }
   }
 }

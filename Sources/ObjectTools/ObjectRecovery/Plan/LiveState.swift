@@ -51,7 +51,7 @@ extension LiveState {
 
     // The rest is needed only for the objects that differ.
     let steps = steps(towards: goal)
-    let written = steps.filter(\.isWritten)
+    let written = steps.lazy.filter(\.isWritten)
     for step in written {
       unwritable[step.key] = try await Self.refusal(of: step.object.record, store, membersDecrypt)
     }

@@ -49,8 +49,9 @@ extension Outcome {
 
   /// Notes the versions that a CRD may drop, because its status does not count them as stored.
   func versionNotices() -> [RecoveryNotice] {
-    steps.filter(\.isWritten).compactMap { step in
-      guard let (crd, object) = crdAndObject(of: step), !crd.storedVersions.contains(object.version)
+    steps.compactMap { step in
+      guard step.isWritten, let (crd, object) = crdAndObject(of: step),
+        !crd.storedVersions.contains(object.version)
       else { return nil }
       return .unstoredVersion(resource: step.type.qualifiedName, version: object.version)
     }

@@ -7,7 +7,7 @@ internal import KeelsonSerialization
 extension Outcome {
   /// Returns what the user must know about the steps, once none is rejected any more.
   func notices() -> [RecoveryNotice] {
-    let written = steps.filter(\.isWritten)
+    let written = steps.lazy.filter(\.isWritten)
     var notices = steps.compactMap(lostVersions)
     if written.contains(where: \.object.record.isEncrypted) {
       notices.append(.encryptedObjects)

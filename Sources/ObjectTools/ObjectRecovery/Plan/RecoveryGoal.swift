@@ -11,7 +11,7 @@ package struct RecoveryGoal: Sendable {
     /// The earlier state. If an undo deletes the object, it is the last state instead.
     var object: PastObject
     /// For an undo: the writes since that state.
-    var reversal: Reversal?
+    @Indirect var reversal: Reversal?
     /// For an undo: the users or tools whose writes are reversed.
     var authors: [ByteString] = []
     /// Whether Kubernetes is known to have deleted it with another object.
@@ -19,7 +19,7 @@ package struct RecoveryGoal: Sendable {
     /// For `recover`.
     var deletedBy: ChangeAuthor?
     /// If the object is the parent of an apply set: the versions that it had.
-    var versions: PastVersions?
+    @Indirect var versions: PastVersions?
   }
 
   var targets: [Target] = []

@@ -9,6 +9,7 @@ extension RecoveryPlan {
   private static let predictedBytesMax = 8 << 20
   /// The garbage collector can fail one attempt for each object.
   private static let attemptsMax = WriteOrder.batchObjects + 16
+  private static let confirmedObjectsMax = 1024
   /// The default of `--max-txn-ops`.
   private static let plainOperationsMax = 128
 
@@ -43,6 +44,8 @@ extension RecoveryPlan {
 
   /// Returns false if the store cannot take all steps as one transaction.
   private mutating func executeAtOnce(_ run: Run) async throws -> Bool {
+    guard steps.count(where: \.changesStore) <= BatchLimits.operationsMax else { return false }
+
     let store = run.store
     for _ in 1...Self.attemptsMax {
       var trial = self
@@ -276,7 +279,7 @@ extension RecoveryPlan {
 
   /// Returns why a storage budget would refuse some of the writes, if the store can tell.
   package func budgetRefusal(in store: any WritableObjectStore) async -> ByteString? {
-    let records = steps.filter(\.isWritten).map(\.object.record)
+    let records = steps.lazy.filter(\.isWritten).map(\.object.record)
     let byteCount = records.reduce(0) { $0 + $1.value.count }
     guard (1...Self.predictedBytesMax).contains(byteCount) else { return nil }
 
@@ -288,14 +291,23 @@ extension RecoveryPlan {
 
   /// Turns the steps that another client has reversed since into conflicts.
   mutating func confirm(in store: any WritableObjectStore) async throws {
-    confirm(against: try await store.recordsByKey(at: steps.filter(\.changesStore).map(\.key)))
-  }
-
-  private mutating func confirm(against records: [Bytes: StoredRecord]) {
     // A controller that returns to an earlier template replaces the pods and ReplicaSets by itself.
     let revivesOwners = steps.contains { $0.isRevived && !$0.type.isDerived }
+    let changed = steps.indices.filter { steps[$0].changesStore }
 
-    for (index, step) in steps.enumerated() where step.changesStore {
+    // The live objects are as large as the written ones, so only some are held at a time.
+    for start in stride(from: 0, to: changed.count, by: Self.confirmedObjectsMax) {
+      let indexes = changed[start...].prefix(Self.confirmedObjectsMax)
+      let records = try await store.recordsByKey(at: indexes.map { steps[$0].key })
+      confirm(indexes, against: records, revivesOwners: revivesOwners)
+    }
+  }
+
+  private mutating func confirm(
+    _ indexes: ArraySlice<Int>, against records: [Bytes: StoredRecord], revivesOwners: Bool
+  ) {
+    for index in indexes {
+      let step = steps[index]
       let current = records[step.key]
       let isTerminating = current?.isTerminating == true
       let isSameObject = current != nil && current?.uid == step.object.metadata?.uid

@@ -77,7 +77,7 @@ package struct RecoveryPlan: Sendable {
   /// A checksum of which versions are written and deleted, and of what goes with them. It stays the
   /// same while controllers carry out a deletion that the plan takes back.
   package var digest: ByteString {
-    let decided = steps.filter {
+    let decided = steps.lazy.filter {
       $0.changesStore && ($0.isReplacement || !followers.contains($0.key))
     }
     var checksum = decided.reduce(0 as UInt32) { checksum, step in

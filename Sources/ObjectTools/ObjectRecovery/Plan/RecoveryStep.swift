@@ -23,7 +23,7 @@ package struct RecoveryStep: Sendable {
   /// What is written, or the object that is deleted.
   var object: PastObject
   var live: StoredRecord?
-  var reversal: Reversal?
+  @Indirect var reversal: Reversal?
   package internal(set) var action = Action.create
   package let deletedBy: ChangeAuthor?
   /// For an undo: the users or tools whose writes it reverses.
@@ -31,7 +31,7 @@ package struct RecoveryStep: Sendable {
   /// Whether Kubernetes is known to have deleted it with another object.
   let followsDeletion: Bool
   /// The versions that follow the object, if it is the parent of an apply set.
-  var versions: PastVersions?
+  @Indirect var versions: PastVersions?
   /// The reclaim policy that a volume had, if it is written with `Retain` instead.
   private(set) var formerReclaimPolicy: ByteString?
   /// Whether the live object depends on a replaced one, and may be deleted before it is overwritten.
@@ -105,7 +105,7 @@ extension RecoveryStep {
   init(_ target: RecoveryGoal.Target, _ goal: RecoveryGoal, _ state: LiveState, _ pending: Forecast)
   {
     object = target.object
-    reversal = target.reversal
+    _reversal = target.$reversal
     deletedBy = target.deletedBy
     authors = target.authors
     followsDeletion = target.followsDeletion
@@ -172,7 +172,11 @@ extension RecoveryStep {
 
   /// Brings an undo up to date with the live object, and returns what it does. Nil for `recover`.
   mutating func reverse(overwrites: Bool) -> Action? {
-    reversal?.catchUp(with: live)
+    let live = live
+    // A mutation ends the sharing with the goal, even if it changes nothing.
+    if reversal?.current?.value != live?.value {
+      reversal?.catchUp(with: live)
+    }
     guard let reversal else { return nil }
 
     let action: Action

@@ -63,8 +63,8 @@ struct Reversal: Sendable {
   // MARK: Following writes
 
   /// Takes a write that is undone.
-  mutating func followSelected(_ write: PastWrite, to record: StoredRecord?) {
-    if write.kind == .creation {
+  mutating func followSelected(_ kind: PastWrite.Kind, to record: StoredRecord?) {
+    if kind == .creation {
       holdsControllerObject = false
     }
     if let record, !record.isTerminating {

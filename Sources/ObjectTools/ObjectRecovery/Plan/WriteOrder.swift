@@ -42,8 +42,8 @@ struct WriteOrder: Sendable {
   /// - Parameter live: the forecast for the store as it is.
   init(of steps: inout [RecoveryStep], _ live: Forecast, operationsMax: Int) {
     let collectable = Self.collectableKeys(afterWriting: steps.filter(\.isReplacement), live)
-    for index in steps.indices {
-      steps[index].mayBeCollected = collectable.contains(steps[index].key)
+    for index in steps.indices where collectable.contains(steps[index].key) {
+      steps[index].mayBeCollected = true
     }
 
     let planner = Planner(steps: steps, live: live, operationsMax: operationsMax)

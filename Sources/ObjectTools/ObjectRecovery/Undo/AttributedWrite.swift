@@ -4,7 +4,8 @@ internal import KeelsonDocuments
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 
-/// A write of a log, and who is behind it.
+/// A write of a log, and who is behind it. It keeps no decoded state, which is several times as large
+/// as a stored one.
 struct AttributedWrite {
   /// The request of a person, or of a tool of theirs.
   struct Request {
@@ -29,10 +30,15 @@ struct AttributedWrite {
 
   let entry: WriteLog.Entry
   let old: StoredRecord?
-  let change: PastWrite
+  let type: ResourceType
+  let kind: PastWrite.Kind
+  /// Whether the selection includes its object, before the write or after it.
+  let isOfSelectedObject: Bool
   /// A deletion that follows from another one has the cause of that one.
   let cause: Cause
 
+  /// Cost: it decodes both states.
+  var change: PastWrite { PastWrite(type, from: old, to: entry.state, by: entry.author) }
   var key: Bytes { entry.record.key }
   var request: Request? { if case .person(let request) = cause { request } else { nil } }
   /// Whether a person has deleted another object, and Kubernetes has therefore deleted this one.
@@ -44,13 +50,15 @@ struct AttributedWrite {
   }
 
   /// The object after the write, or before its removal.
-  var object: PastObject { PastObject(entry.state ?? old ?? entry.record, of: change.type) }
+  var object: PastObject { PastObject(entry.state ?? old ?? entry.record, of: type) }
 }
 
 extension WriteLog {
   /// Replays the log beside a forecast, which tells the deletions that follow from others.
-  func attributed(_ table: ResourceTable) -> [AttributedWrite] {
-    var replay = Replay(initial: initial.filter { !isDerived($0.key) }, table)
+  func attributed(_ table: ResourceTable, _ selection: WriteSelection = WriteSelection())
+    -> [AttributedWrite]
+  {
+    var replay = Replay(initial: initial.filter { !isDerived($0.key) }, table, selection)
     var rest = entries.filter { !isDerived($0.record.key) }[...]
     while let first = rest.first {
       let transaction = rest.prefix {
@@ -66,17 +74,17 @@ extension WriteLog {
 private struct Replay {
   private(set) var writes: [AttributedWrite] = []
   private let table: ResourceTable
+  private let selection: WriteSelection
   private var states: [Bytes: StoredRecord]
-  /// The decoded states, so that no version is decoded twice.
-  private var objects: [Bytes: Value] = [:]
   private var forecast: Forecast
   /// The cause of the last deletion at each key.
   private var causes: [Bytes: AttributedWrite.Cause] = [:]
   /// The UID that each key has lost last.
   private var deletedUIDs: [Bytes: ByteString] = [:]
 
-  init(initial: [Bytes: StoredRecord], _ table: ResourceTable) {
+  init(initial: [Bytes: StoredRecord], _ table: ResourceTable, _ selection: WriteSelection) {
     self.table = table
+    self.selection = selection
     states = initial
     var graph = DependencyGraph(table)
     for record in initial.values {
@@ -103,12 +111,8 @@ private struct Replay {
     let key = entry.record.key
     guard let type = table.type(ofKey: key), type.identity(ofKey: key) != nil else { return }
     let old = states[key]
-    let change = PastWrite(
-      type, from: objects[key] ?? old?.objectOrStandIn(type),
-      to: entry.state?.objectOrStandIn(type),
-      by: entry.author)
+    let change = PastWrite(type, from: old, to: entry.state, by: entry.author)
     states[key] = entry.state
-    objects[key] = change.new
 
     let request = AttributedWrite.Request(
       key: key, revision: entry.record.modRevision, author: entry.author, index: writes.count)
@@ -143,7 +147,10 @@ private struct Replay {
 
     case .finalization: break
     }
-    writes.append(AttributedWrite(entry: entry, old: old, change: change, cause: cause))
+    writes.append(
+      AttributedWrite(
+        entry: entry, old: old, type: type, kind: change.kind,
+        isOfSelectedObject: selection.includesObject(of: change), cause: cause))
   }
 
   /// Whether the deletion of an object that was bound to go with another one is no act of its own.

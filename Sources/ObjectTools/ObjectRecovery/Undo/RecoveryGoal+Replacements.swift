@@ -52,7 +52,7 @@ extension RecoveryGoal {
   /// Returns the reversal of an object's creation.
   private func removing(_ record: StoredRecord, _ type: ResourceType) -> Reversal {
     var reversal = Reversal(type, from: nil, in: table)
-    reversal.followSelected(PastWrite(type, from: nil, to: record, by: nil), to: record)
+    reversal.followSelected(.creation, to: record)
     return reversal
   }
 }

@@ -47,16 +47,16 @@ extension UndoSearch {
 
     let anonymous = requests.filter {
       $0.entry.author?.isEtcdClient != false && !selection.includes($0.entry.author)
-        && selection.includesObject(of: $0.change)
+        && $0.isOfSelectedObject
     }
     add(anonymous) { .writesWithoutAuthor(count: $0.count) }
 
     let trails = Dictionary(grouping: own, by: \.key)
     let cameAndWent = Set(
-      trails.filter { $1.first?.old == nil && $1.last?.change.kind == .deletion }.keys)
+      trails.filter { $1.first?.old == nil && $1.last?.kind == .deletion }.keys)
     // The same accident may reach beyond a namespace, a release or a kind.
     let nearby = own.filter {
-      selection.author != nil || selection.namespace == nil || !$0.change.type.isNamespaced
+      selection.author != nil || selection.namespace == nil || !$0.type.isNamespaced
         || selection.includesPlace(of: $0.change)
     }
     add(nearby.filter { !cameAndWent.contains($0.key) }, RecoveryNotice.unselectedObjects)
@@ -78,15 +78,15 @@ extension UndoSearch {
     guard case .irreversible(let request) = write.cause, matches(write, request) else {
       return false
     }
-    return write.change.kind != .finalization || !selectedKeys.contains(write.key)
+    return write.kind != .finalization || !selectedKeys.contains(write.key)
   }
 
   /// Returns the containers whose deletion the period holds only a part of.
   private func earlierDeletions() -> [ByteString] {
     let origins = writes.compactMap { write -> Bytes? in
-      guard case .earlierDeletion(let origin) = write.cause, write.change.kind == .deletion,
+      guard case .earlierDeletion(let origin) = write.cause, write.kind == .deletion,
         selection.author == nil, selection.includes(write.entry.record.modRevision),
-        selection.includesObject(of: write.change), !isLeftToControllers([write])
+        write.isOfSelectedObject, !isLeftToControllers([write])
       else { return nil }
       return origin
     }

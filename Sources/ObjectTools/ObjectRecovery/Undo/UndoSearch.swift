@@ -20,7 +20,7 @@ package struct UndoSearch {
   package init(_ selection: WriteSelection, in log: WriteLog, served: ResourceTable) {
     let pastTable = log.kinds(besides: served)
     self.selection = selection
-    writes = log.attributed(pastTable)
+    writes = log.attributed(pastTable, selection)
     goal = RecoveryGoal(table: served, pastTable: pastTable)
     goal.isUndo = true
 
@@ -56,9 +56,10 @@ package struct UndoSearch {
   /// The namespaces that have a Helm release of the selected name, with a selected write.
   package var releaseNamespaces: [ByteString] {
     guard selection.release != nil else { return [] }
-    let states = writes.filter(isSelected).flatMap(\.change.states)
-    let releases = states.compactMap(HelmRelease.init(of:)).filter { $0.name == selection.release }
-    return Set(releases.map(\.namespace)).sorted()
+    let releases = writes.filter(isSelected).flatMap {
+      $0.change.states.compactMap(HelmRelease.init(of:))
+    }
+    return Set(releases.filter { $0.name == selection.release }.map(\.namespace)).sorted()
   }
 
   /// Reads the versions of the apply sets that return.
@@ -117,21 +118,21 @@ package struct UndoSearch {
     guard selection.includes(request.revision), selection.includes(request.author) else {
       return false
     }
-    return selection.includesObject(of: write.change)
-      || selection.includesObject(of: writes[request.index].change)
+    return write.isOfSelectedObject
+      || writes[request.index].isOfSelectedObject
   }
 
   private mutating func addTarget(
     undoing trail: ArraySlice<AttributedWrite>, _ trails: [Bytes: [AttributedWrite]]
   ) {
     guard let first = trail.first else { return }
-    let type = first.change.type
+    let type = first.type
     var reversal = Reversal(type, from: first.old, in: goal.pastTable)
     var authors: [ByteString] = []
     for write in trail {
       if isSelected(write) {
         authors += writers(of: write).filter { !authors.contains($0) }
-        reversal.followSelected(write.change, to: write.entry.state)
+        reversal.followSelected(write.kind, to: write.entry.state)
       } else {
         reversal.follow(
           write.change, to: write.entry.state, by: write.request?.author ?? write.entry.author)
@@ -153,7 +154,7 @@ package struct UndoSearch {
       object.namespaceUID = namespaceUID(before: first, among: namespace)
     }
     revisions[object.key] = .some(first.entry.isInferred ? nil : Revision(revision.rawValue - 1))
-    let deletion = trail.first { $0.change.kind == .deletion }
+    let deletion = trail.first { $0.kind == .deletion }
     goal.targets.append(
       .init(
         object: object, reversal: reversal, authors: authors,
@@ -163,7 +164,10 @@ package struct UndoSearch {
   /// Names the user who is behind a write or, if that is not recorded, their tools.
   private func writers(of write: AttributedWrite) -> [ByteString] {
     let author = write.request?.author ?? write.entry.author
-    guard let author, !author.isEtcdClient else { return write.change.tools }
+    // A removal renews no field manager.
+    guard let author, !author.isEtcdClient else {
+      return write.entry.state == nil ? [] : write.change.tools
+    }
     return [ByteString(author.description)]
   }
 
@@ -188,13 +192,13 @@ package struct UndoSearch {
   /// Whether only controllers create and delete an object. An edit of one that still exists is undone.
   func isLeftToControllers(_ trail: ArraySlice<AttributedWrite>) -> Bool {
     guard let first = trail.first, let last = trail.last else { return true }
-    let before = first.old.map { PastObject($0, of: first.change.type) }
-    return trail.contains { $0.change.kind != .modification }
+    let before = first.old.map { PastObject($0, of: first.type) }
+    return trail.contains { $0.kind != .modification }
       && (before?.isLeftToControllers == true || last.object.isLeftToControllers)
   }
 
   private mutating func noteControllerObject(_ trail: [AttributedWrite]) {
-    guard let creation = trail.lastIndex(where: { $0.change.kind == .creation }),
+    guard let creation = trail.lastIndex(where: { $0.kind == .creation }),
       trail[creation...].allSatisfy({ $0.request == nil })
     else { return }
     goal.controllerMade.insert(trail[creation].key)
@@ -207,7 +211,7 @@ package struct UndoSearch {
     guard let request = consequence.request,
       let first = trails[writes[request.index].key]?.first(where: isSelected)
     else { return false }
-    return first.change.kind == .creation && first.entry.record.modRevision < request.revision
+    return first.kind == .creation && first.entry.record.modRevision < request.revision
   }
 
   /// Drops the dependents of the objects that were created and deleted in the period.

@@ -81,7 +81,7 @@ package struct WiderAccident: Sendable {
     let requests = writes.filter { write in
       write.request != nil
         && write.change.states.contains {
-          homes.contains(WriteSelection.home(of: $0, write.change.type))
+          homes.contains(WriteSelection.home(of: $0, write.type))
         }
     }
     func user(of write: AttributedWrite) -> ByteString? {
@@ -93,7 +93,7 @@ package struct WiderAccident: Sendable {
     let deleter = after.first.flatMap(user)
     func belongs(_ write: AttributedWrite) -> Bool {
       let isDeletion =
-        write.change.kind == .deletion || write.entry.state.map(HelmRelease.isUninstalling) == true
+        write.kind == .deletion || write.entry.state.map(HelmRelease.isUninstalling) == true
       return isDeletion && user(of: write) == deleter
     }
 
@@ -105,11 +105,10 @@ package struct WiderAccident: Sendable {
     namespace = homes.count == 1 ? homes.first ?? nil : nil
 
     // What Kubernetes has deleted with an object is named by that object.
-    let lastKinds = Dictionary(writes.map { ($0.key, $0.change.kind) }) { $1 }
+    let lastKinds = Dictionary(writes.map { ($0.key, $0.kind) }) { $1 }
     let gone = run.filter {
       !$0.isConsequence && [.deletion, .finalization].contains(lastKinds[$0.key])
     }
-    lost = Dictionary(gone.map { ($0.key, PastObject($0.entry.record, of: $0.change.type).title) })
-    { $1 }
+    lost = Dictionary(gone.map { ($0.key, PastObject($0.entry.record, of: $0.type).title) }) { $1 }
   }
 }

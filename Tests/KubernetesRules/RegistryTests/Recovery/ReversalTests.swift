@@ -37,7 +37,7 @@ struct ReversalTests {
     let good = try record(generation: 1, image: "good", replicas: 2)
     let bad = try record(generation: 2, image: "bad", replicas: 2)
     var reversal = Reversal(type, from: good, in: .kubernetes)
-    reversal.followSelected(PastWrite(type, from: good, to: bad, by: nil), to: bad)
+    reversal.followSelected(PastWrite(type, from: good, to: bad, by: nil).kind, to: bad)
     reversal.catchUp(
       with: try record(generation: 3, image: "bad", replicas: 5, by: "kube-controller-manager"))
 
@@ -102,7 +102,8 @@ struct ReversalTests {
   func fields(texts: [ByteString]) throws {
     let states = try texts.prefix(4).map(pod)
     var reversal = Reversal(type, from: states[0], in: .kubernetes)
-    reversal.followSelected(PastWrite(type, from: states[0], to: states[1], by: nil), to: states[1])
+    reversal.followSelected(
+      PastWrite(type, from: states[0], to: states[1], by: nil).kind, to: states[1])
     reversal.catchUp(with: states[2])
 
     #expect(reversal.result == .write(states[3].value))
