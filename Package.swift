@@ -453,7 +453,7 @@ let package = Package(
       "Adapters/ManifestRepositories",
       [
         "APIMachinery", "Descriptors", "Documents", "FieldManager", "Kinds", "LinuxEnvironment",
-        "ManifestFolders", "Manifests", "Primitives",
+        "ManifestFolders", "Manifests", "Primitives", "Serialization",
       ]),
     module(
       "Adapters/Recovery",
@@ -927,6 +927,12 @@ let package = Package(
       [
         "EtcdTakeover", "Environment", "MVCC", "Member", "Primitives", "ProcessHarness",
         "ReplicaCore", "Simulation", "SnapshotFile", "Storage",
+      ]),
+    tests(
+      "Adapters/ManifestRepositories",
+      [
+        "APIMachinery", "Documents", "FieldManager", "ManifestFolders", "ManifestRepositories",
+        "Manifests", "Primitives", "ProcessHarness",
       ]),
     tests("Adapters/SnapshotInput", ["Primitives", "SnapshotFile", "SnapshotInput"]),
     tests(

@@ -18,23 +18,20 @@ package struct ManifestSearch: Sendable {
     }
 
     package init(_ message: String) { self.message = message }
+
+    package init(emptyFolder folder: String) {
+      message = "\(folder): no file in the folder ends in \(endings.joined(separator: ", "))"
+      isEmptyFolder = true
+    }
   }
 
   package var isRecursive = false
   /// Whether links to folders are followed. git-sync and ConfigMap volumes consist of such links.
   package var followsLinks = false
-  /// Whether kustomizations are returned as files. Otherwise they are errors.
-  package var takesKustomizations = false
   /// Shell patterns for the files and folders to skip.
   package var excluded: [String] = []
-  /// Whether broken links and folders that cannot be read are skipped. Otherwise they are errors.
-  package var skipsUnreadable = false
-  /// Whether the links to folders that are not followed are returned among the files.
-  package var listsFolderLinks = false
-  package var allowsNoFiles = false
-  package var foldersMax = Int.max
 
-  private static let depthMax = 64
+  package static let depthMax = 64
   private static let endings = [".yaml", ".yml", ".json"]
   package static let kustomizations = ["kustomization.yaml", "kustomization.yml", "Kustomization"]
 
@@ -44,12 +41,12 @@ package struct ManifestSearch: Sendable {
   package func files(in folder: String) throws(Failure) -> [PathFile] {
     var visited: Set<[UInt]> = []
     let found = try list(folder, depth: 1, &visited)
-    if !found.isEmpty || allowsNoFiles { return found }
+    if found.isEmpty { throw Failure(emptyFolder: folder) }
+    return found
+  }
 
-    var failure = Failure(
-      "\(folder): no file in the folder ends in \(Self.endings.joined(separator: ", "))")
-    failure.isEmptyFolder = true
-    throw failure
+  package static func hasManifestEnding(_ name: String) -> Bool {
+    endings.contains(where: name.hasSuffix)
   }
 
   /// Whether a pattern matches the last `depth` or fewer components of a path, or all of it.
@@ -65,11 +62,8 @@ package struct ManifestSearch: Sendable {
     }
     let identity = try Self.status(of: folder)
     guard visited.insert([identity.st_dev, identity.st_ino]).inserted else { return [] }
-    guard visited.count <= foldersMax else {
-      throw Failure("there are more than \(foldersMax) folders")
-    }
     let names = try Self.names(in: folder)
-    if !takesKustomizations, let name = names.first(where: Self.kustomizations.contains) {
+    if let name = names.first(where: Self.kustomizations.contains) {
       throw Failure(
         "\(folder): the folder has a \(name), so it must be rendered first, as by keelsonctl's -k")
     }
@@ -78,20 +72,11 @@ package struct ManifestSearch: Sendable {
     for name in names {
       let path = folder.hasSuffix("/") ? folder + name : folder + "/" + name
       if excludes(path, depth: depth) { continue }
-      // A broken link matters only if it has the name of a manifest.
-      let isManifest =
-        Self.endings.contains(where: name.hasSuffix) || Self.kustomizations.contains(name)
-      if skipsUnreadable, unsafe access(path, R_OK) != 0 { continue }
-      if takesKustomizations, !isManifest, unsafe access(path, F_OK) != 0, errno == ENOENT {
-        continue
-      }
       switch try Self.status(of: path).st_mode & S_IFMT {
-      case S_IFREG where isManifest:
+      case S_IFREG where Self.hasManifestEnding(name):
         files.append(PathFile(path: path))
       case S_IFDIR where isRecursive && (followsLinks || !Self.isLink(path)):
         files += try list(path, depth: depth + 1, &visited)
-      case S_IFDIR where isRecursive && listsFolderLinks:
-        files.append(PathFile(path: path))
       default: break
       }
     }

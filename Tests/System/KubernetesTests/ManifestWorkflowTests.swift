@@ -36,12 +36,6 @@ struct ManifestWorkflowTests {
     try await runSeeded("repositories_model", seed: seed)
   }
 
-  @Test("validate fails where Flux or Argo CD would", .release)
-  func deployments() async throws { try await runPythonTests("manifests/deployments") }
-
-  @Test("validate expands ApplicationSets")
-  func applicationSets() async throws { try await runPythonTests("manifests/application_sets") }
-
   @Test(
     "validate agrees with flux build and a dry run at kube-apiserver", .release,
     arguments: TestSettings.seeds(1, long: 3))

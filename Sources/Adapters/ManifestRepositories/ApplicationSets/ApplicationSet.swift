@@ -22,22 +22,33 @@ struct ApplicationSet {
   private(set) var parameterFiles: [String] = []
 
   private let object: RenderedObject
-  private let spec: Value
+  private let template: Value?
+  private let templatePatch: ByteString?
   private let templates: ParameterTemplates
 
   /// Returns nil for an object of another kind.
   /// - Parameter url: that of the checkout, in the form of `Sync.normalized`, if it is known.
-  init?(_ object: RenderedObject, in checkout: Checkout, at url: ByteString? = nil) {
-    guard object.value["kind"] == "ApplicationSet",
-      object.value.string("apiVersion").hasPrefix("argoproj.io/")
-    else { return nil }
+  init?(_ object: RenderedObject, in survey: Survey, at url: ByteString? = nil) {
+    guard object.value.isOf(kind: "ApplicationSet", group: "argoproj.io") else { return nil }
     self.object = object
-    spec = object.value["spec"] ?? .null
-    templates = ParameterTemplates(of: spec)
+    var spec = Fields(object.value["spec"], at: "spec")
+    // These say when Applications are updated and deleted.
+    spec.ignore(
+      "syncPolicy", "strategy", "preservedFields", "ignoreApplicationDifferences",
+      "applyNestedSelectors")
+    templates = ParameterTemplates(&spec)
+    template = spec.read("template", as: \.object).map(Value.object)
+    templatePatch = spec.read("templatePatch", as: \.string)
+    let entries = spec.list("generators")
 
     let title: ByteString = "ApplicationSet \(object.value.string("metadata", "name"))"
-    var generators = Generators(templates, near: object.origin, in: checkout, at: url)
-    for (index, entry) in spec.list("generators").enumerated() {
+    if let field = spec.unread.first {
+      omissions.append(Omission(.applicationSet, "\(title): \(field) is not evaluated"))
+      return
+    }
+
+    var generators = Generators(templates, near: object.origin, in: survey, at: url)
+    for (index, entry) in entries.enumerated() {
       let field: ByteString = "spec.generators[\(index)]"
       do throws(Problem) {
         for parameters in try generators.parameters(of: entry) {
@@ -52,6 +63,9 @@ struct ApplicationSet {
         }
       }
     }
+    for index in applications.indices {
+      applications[index].causes.formUnion(generators.files)
+    }
     parameterFiles = generators.files
     checkNames()
   }
@@ -62,6 +76,7 @@ struct ApplicationSet {
         "it generates more than \(RepositoryLimits.generatedApplications) Applications")
     }
     var generated = RenderedObject(application, from: object.origin)
+    generated.inherit(from: object)
     generated.generator = object.value
     applications.append(generated)
   }
@@ -69,10 +84,10 @@ struct ApplicationSet {
   private func application(for parameters: Value, of generator: Value) throws(Problem) -> Value {
     // A generator may override parts of the template. Its required fields are often left empty.
     let override = generator.object?.members.compactMap { $0.value["template"] }.first
-    let template = Self.merged(override.flatMap(Self.withoutEmptyValues), into: spec["template"])
+    let template = Self.merged(override.flatMap(Self.withoutEmptyValues), into: self.template)
     var application = try templates.rendered(template, with: parameters)
 
-    if let text = spec["templatePatch"]?.string {
+    if let text = templatePatch {
       let patch = LoadedFile(
         name: "", bytes: Bytes(try templates.rendered(text, with: parameters).utf8))
       var documents: [Value] = []

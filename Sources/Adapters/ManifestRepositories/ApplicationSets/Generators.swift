@@ -1,8 +1,6 @@
 internal import Glibc
-internal import KeelsonDescriptors
 internal import KeelsonDocuments
 internal import KeelsonKinds
-internal import KeelsonManifestFolders
 internal import KeelsonManifests
 internal import KeelsonPrimitives
 
@@ -19,10 +17,13 @@ struct Generators {
   /// The folders that may be the root of the repository, the outermost first.
   private let roots: [String]
   private let url: ByteString?
+  private let tree: any FileTree
+  private let hasNewFileGlobbing: Bool
 
-  init(
-    _ templates: ParameterTemplates, near file: String, in checkout: Checkout, at url: ByteString?
-  ) {
+  init(_ templates: ParameterTemplates, near file: String, in survey: Survey, at url: ByteString?) {
+    let checkout = survey.checkout
+    tree = survey.tree
+    hasNewFileGlobbing = survey.toolSettings.hasNewFileGlobbing
     self.templates = templates
     self.url = url
     let above = Paths.ancestry(of: Paths.parent(of: file), upTo: checkout.root)
@@ -36,19 +37,23 @@ struct Generators {
   {
     var sets: [Value] = []
     for member in generator.object?.members ?? [] {
+      var fields = Fields(member.value, at: member.name)
+      // `ApplicationSet` reads it.
+      fields.ignore("template")
       switch member.name {
       case "selector": continue
-      case "list": sets += try listParameters(member.value)
-      case "git": sets += try gitParameters(member.value, inheriting: inherited)
-      case "matrix": sets += try matrixParameters(member.value.list("generators"))
+      case "list": sets += try listParameters(&fields)
+      case "git": sets += try gitParameters(GitGenerator(&fields), inheriting: inherited)
+      case "matrix": sets += try matrixParameters(fields.list("generators"))
       default: throw .unsupported("the generator \(member.name) is not expanded")
       }
+      if let field = fields.unread.first { throw .unsupported("\(field) is not evaluated") }
     }
     guard let selector = generator["selector"], !selector.isNull else { return sets }
     return sets.filter { ObjectRules.selects(selector, ParameterTemplates.flattened($0)) }
   }
 
-  private func listParameters(_ list: Value) throws(Problem) -> [Value] {
+  private func listParameters(_ list: inout Fields) throws(Problem) -> [Value] {
     let elements = list.list("elements")
     for element in elements where !templates.usesGo {
       let members = element.with("values", nil).object?.members ?? []
@@ -92,21 +97,46 @@ struct Generators {
 
   // MARK: Git
 
-  private mutating func gitParameters(_ git: Value, inheriting inherited: Value) throws(Problem)
+  private struct GitGenerator {
+    let url: ByteString
+    let wantsFolders: Bool
+    let entries: [(pattern: String, excludes: Bool)]
+    let prefix: ByteString
+    let values: Value?
+
+    init(_ git: inout Fields) {
+      // The checkout stands for whichever commit the revision names.
+      git.ignore("revision", "requeueAfterSeconds")
+      func entries(_ name: ByteString) -> [(pattern: String, excludes: Bool)] {
+        git.each(name) { (String($0.string("path")), $0.flag("exclude")) }
+      }
+      let folders = entries("directories")
+      let files = entries("files").map { (String($0.trimmingPrefix("./")), $1) }
+      wantsFolders = !folders.isEmpty
+      self.entries = wantsFolders ? folders : files
+      url = Sync.normalized(url: git.string("repoURL"))
+      prefix = git.string("pathParamPrefix")
+      values = git.read("values", as: \.object).map(Value.object)
+    }
+  }
+
+  private mutating func gitParameters(_ git: GitGenerator, inheriting inherited: Value)
+    throws(Problem)
     -> [Value]
   {
-    let wantsFolders = !git.list("directories").isEmpty
-    let entries = git.list(wantsFolders ? "directories" : "files")
+    let wantsFolders = git.wantsFolders
+    if hasNewFileGlobbing, !wantsFolders {
+      throw .unsupported("the new file globbing of Argo CD is not implemented")
+    }
     // Without the URL of the checkout, only a folder that it has shows that it is the one meant.
     let isOwn =
-      url.map { $0 == Sync.normalized(url: git.string("repoURL")) }
-      ?? entries.contains { Sync.steps(of: $0.string("path")).first?.contains("*") == false }
+      url.map { $0 == git.url }
+      ?? git.entries.contains { Paths.steps(of: $0.pattern).first?.contains("*") == false }
     guard isOwn else { throw .unsupported("its Git generator may read another repository") }
 
-    let found = roots.lazy.map {
-      (root: $0, paths: Self.paths(matching: entries, in: $0, wantsFolders))
-    }
-    .first { !$0.paths.isEmpty }
+    let tree = tree
+    let found = roots.lazy.map { (root: $0, paths: Self.paths(of: git, in: $0, tree)) }
+      .first { !$0.paths.isEmpty }
     guard let (root, paths) = found else {
       throw .unsupported("its Git generator finds nothing in this repository")
     }
@@ -116,17 +146,17 @@ struct Generators {
       var contents = [Value.emptyObject]
       if !wantsFolders {
         files.append("\(root)/\(path)")
-        contents = try Self.parameterSets(in: PathFile(path: "\(root)/\(path)"), ByteString(path))
+        contents = try Self.parameterSets(in: tree.file(at: "\(root)/\(path)"), ByteString(path))
         if contents.isEmpty { contents = [.emptyObject] }
       }
       let location = pathParameters(
-        path, isFolder: wantsFolders, prefix: git.string("pathParamPrefix"))
+        path, isFolder: wantsFolders, prefix: git.prefix)
 
       for content in contents {
         let own = (location.object?.members ?? []).reduce(templates.parameters(from: content)) {
           $0.with($1.name, $1.value)
         }
-        guard let written = git["values"], written.object != nil else {
+        guard let written = git.values else {
           sets.append(own)
           continue
         }
@@ -179,14 +209,11 @@ struct Generators {
   }
 
   /// Returns the sorted paths that an entry includes, and that none excludes.
-  private static func paths(matching entries: [Value], in root: String, _ wantsFolders: Bool)
-    -> [String]
+  private static func paths(of git: GitGenerator, in root: String, _ tree: any FileTree) -> [String]
   {
+    let wantsFolders = git.wantsFolders
     func patterns(excluding: Bool) -> [String] {
-      entries.filter { ($0["exclude"] == true) == excluding }.map { entry in
-        let pattern = String(entry.string("path"))
-        return wantsFolders ? pattern : String(pattern.trimmingPrefix("./"))
-      }
+      git.entries.filter { $0.excludes == excluding }.map(\.pattern)
     }
     // Folders are matched by Go's path.Match, and files by `git ls-files`, where * spans folders.
     func matches(_ path: String, _ pattern: String) -> Bool {
@@ -203,12 +230,12 @@ struct Generators {
       var visitCount = 0
       while let prefix = pending.popLast(), visitCount < RepositoryLimits.surroundingFolders {
         visitCount += 1
-        for name in Directory.names(in: "\(root)/\(prefix)") ?? []
-        where ![".", "..", ".git"].contains(name) {
+        for name in tree.names(in: "\(root)/\(prefix)") ?? []
+        where name != ".git" {
           let path = prefix + name
-          let isFolder = Paths.isFolder("\(root)/\(path)")
+          let isFolder = tree.isFolder("\(root)/\(path)")
           // A link could lead out of the repository, and Argo CD skips hidden folders.
-          guard Paths.canonical("\(root)/\(path)") == "\(root)/\(path)",
+          guard tree.canonical("\(root)/\(path)") == "\(root)/\(path)",
             !(wantsFolders && name.hasPrefix("."))
           else { continue }
           if isFolder == wantsFolders, matches(path, pattern) { found.insert(path) }

@@ -10,9 +10,9 @@ struct ParameterTemplates {
   let usesGo: Bool
   private let failsOnMissingKeys: Bool
 
-  init(of spec: Value) {
-    usesGo = spec["goTemplate"] == true
-    failsOnMissingKeys = spec.list("goTemplateOptions").contains("missingkey=error")
+  init(_ spec: inout Fields) {
+    usesGo = spec.flag("goTemplate")
+    failsOnMissingKeys = spec.strings("goTemplateOptions").contains("missingkey=error")
   }
 
   /// Renders all strings in a value, including the names of its fields.

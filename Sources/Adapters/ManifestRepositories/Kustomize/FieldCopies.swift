@@ -1,5 +1,4 @@
 internal import KeelsonDocuments
-internal import KeelsonManifestFolders
 internal import KeelsonManifests
 internal import KeelsonPrimitives
 
@@ -7,19 +6,14 @@ internal import KeelsonPrimitives
 struct FieldCopies {
   /// The kinds of the objects that are read. An empty one stands for any.
   private var sourceKinds: Set<ByteString> = []
-  /// The fields that are written, as in `spec.path`.
-  private var targetFields: [ByteString] = []
 
-  init(in file: String) {
-    let text = ByteString(decoding: PathFile(path: file).contents ?? [])
-    guard text.contains("targets") || text.contains("objref") else { return }
-
-    var pending = PathFile(path: file).objects.map(\.value)
+  init(in file: any ManifestFile) {
+    var pending: [Value] = []
+    file.forEachObject(mentioning: ["targets", "objref"]) { pending.append($0.value) }
     while let value = pending.popLast() {
       if let source = value["targets"] == nil ? value["objref"] : value["source"] {
         sourceKinds.insert(source.string("kind"))
       }
-      targetFields += value.list("targets").flatMap { $0.list("fieldPaths") }.compactMap(\.string)
       pending += value.elements ?? value.object?.members.map(\.value) ?? []
     }
   }
@@ -27,8 +21,4 @@ struct FieldCopies {
   var isEmpty: Bool { sourceKinds.isEmpty }
 
   func reads(kind: ByteString) -> Bool { sourceKinds.contains(kind) || sourceKinds.contains("") }
-
-  func writes(below field: ByteString) -> Bool {
-    targetFields.contains { ($0 + ".").hasPrefix(field + ".") || field.hasPrefix($0 + ".") }
-  }
 }

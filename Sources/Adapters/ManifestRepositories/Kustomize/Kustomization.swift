@@ -8,13 +8,22 @@ struct Kustomization {
   /// What kustomize does with a path.
   enum Role {
     case resource, component
-    /// The configuration of a generator, a transformer or a validator.
-    case plugin
-    /// A patch, or another file that holds no whole object.
+    /// The configuration of a plugin that adds objects.
+    case generator
+    /// The configuration of a plugin that changes or validates the others.
+    case transformer
+    /// A patch, or other YAML that holds no whole object.
     case setting
+    /// A file with lines of `NAME=VALUE`, for a generator.
+    case variables
     /// The input of a generator, which may be given as `KEY=PATH`.
     case keyedFile
+
+    var isPlugin: Bool { self == .generator || self == .transformer }
   }
+
+  /// A file or a folder that a kustomization names, by its canonical path.
+  typealias Entry = (path: String, role: Role)
 
   /// The file that errors point to.
   var path: String
@@ -22,16 +31,16 @@ struct Kustomization {
   let folder: String
   var content: Value
   var syntaxError: SyntaxError?
-  /// For a folder without a kustomization: the files that the tool reads, but that are no manifests.
-  var otherFiles: [String] = []
+  /// Whether it is in no file, but stands for the files that a tool takes from a folder.
+  var isGenerated = false
 
   /// The fields with paths, also those of built-in plugins. kustomize ignores the case of names.
   private static let roles: [ByteString: Role] = [
     "resources": .resource, "bases": .resource, "components": .component,
-    "generators": .plugin, "transformers": .plugin, "validators": .plugin,
+    "generators": .generator, "transformers": .transformer, "validators": .transformer,
     "crds": .setting, "configurations": .setting, "patchesstrategicmerge": .setting,
     "path": .setting, "paths": .setting, "targetfilepath": .setting,
-    "env": .setting, "envs": .setting, "files": .keyedFile,
+    "env": .variables, "envs": .variables, "files": .keyedFile,
   ]
   /// The fields that hold maps with such fields.
   private static let containers: Set<ByteString> = [
@@ -41,39 +50,23 @@ struct Kustomization {
 
   var isComponent: Bool { content["kind"] == "Component" }
 
-  /// Whether it takes objects from a remote base or a chart.
-  var hasExternalParts: Bool {
-    resourceEntries.contains(where: Self.isRemote) || !content.list("helmCharts").isEmpty
+  /// The kinds and names of the objects that it generates, without their data.
+  var generatedObjects: [Value] {
+    let generators: [(field: ByteString, kind: Value)] = [
+      ("configMapGenerator", "ConfigMap"), ("secretGenerator", "Secret"),
+    ]
+    return generators.flatMap { field, kind in
+      content.list(field).map { entry in
+        let metadata = Value.emptyObject.with("name", entry["name"])
+        return .object(["apiVersion": "v1", "kind": kind, "metadata": metadata])
+      }
+    }
   }
 
-  var missingResources: [String] {
-    resourceEntries.filter { resolve($0) == nil && !Self.isRemote($0) }
-  }
-
-  private var resourceEntries: [String] {
+  func missingResources(in tree: any FileTree) -> [String] {
     let entries = content.list("resources") + content.list("bases") + content.list("components")
     return entries.compactMap(\.string).map { String($0) }
-  }
-
-  /// Returns nil if the folder has no kustomization.
-  static func read(in folder: String) -> Kustomization? {
-    let paths = ManifestSearch.kustomizations.map { "\(folder)/\($0)" }.filter(Paths.isFile)
-    guard let path = paths.first else { return nil }
-    var result = Kustomization(path: path, folder: folder, content: .emptyObject)
-    do throws(SyntaxError) {
-      guard let bytes = PathFile(path: path).contents else {
-        throw SyntaxError(.start, SourceError.lastError.message)
-      }
-      // Like kustomize, this takes the last of two fields with one name.
-      var duplicates: [ByteString] = []
-      result.content = try OrderedValue(yaml: bytes, limits: .init(), duplicates: &duplicates).value
-    } catch { result.syntaxError = error }
-    // kustomize would refuse the folder, but it sees only the copy of one file.
-    if paths.count > 1 {
-      result.syntaxError = SyntaxError(.start, "the folder has more than one kustomization file")
-    }
-    // Flux has a kind of the same name.
-    return result.content.string("apiVersion").contains(".fluxcd.io/") ? nil : result
+      .filter { resolve($0, in: tree) == nil && !Self.isRemote($0) }
   }
 
   /// Whether kustomize would fetch an entry that is not on the disk.
@@ -84,13 +77,13 @@ struct Kustomization {
   }
 
   /// Returns the canonical path of an entry; nil if it is not on the disk.
-  func resolve(_ entry: String) -> String? {
-    Paths.canonical(entry.hasPrefix("/") ? entry : "\(folder)/\(entry)")
+  func resolve(_ entry: String, in tree: any FileTree) -> String? {
+    tree.canonical(entry.hasPrefix("/") ? entry : "\(folder)/\(entry)")
   }
 
   /// Returns the position of the first entry that meets a condition, in the file at `path`.
-  func position(where matches: (String) -> Bool) -> Position {
-    var pending = PathFile(path: path).objects[...]
+  func position(in tree: any FileTree, where matches: (String) -> Bool) -> Position {
+    var pending = tree.documents(in: path)[...]
     while let node = pending.popFirst() {
       // The input of a generator may be given as `KEY=PATH`.
       if let entry = node.string?.split(separator: "=").last, matches(String(entry)) {
@@ -101,21 +94,19 @@ struct Kustomization {
     return .start
   }
 
-  /// The files and folders on the disk that it names, also through the files of its plugins.
-  var references: [(path: String, role: Role)] {
-    let own = references(in: content)
-    let plugins = own.filter { $0.role == .plugin && Paths.isFile($0.path) }
-      .flatMap { PathFile(path: $0.path).objects }
-    return own + plugins.flatMap { references(in: $0.value) }
-  }
-
-  private func references(in value: Value) -> [(path: String, role: Role)] {
-    var found: [(path: String, role: Role)] = []
-    _ = Self.replacingPaths(in: value) { entry, role in
-      if let path = resolve(entry) { found.append((path, role)) }
-      return entry
+  /// Returns the files and folders that it names, also through the files of its plugins.
+  func references(in tree: any FileTree) -> [Entry] {
+    func references(in value: Value) -> [Entry] {
+      var found: [Entry] = []
+      _ = Self.replacingPaths(in: value) { entry, role in
+        if let path = resolve(entry, in: tree) { found.append((path, role)) }
+        return entry
+      }
+      return found
     }
-    return found
+    let own = references(in: content)
+    let plugins = own.filter(\.role.isPlugin).flatMap { tree.documents(in: $0.path) }
+    return own + plugins.flatMap { references(in: $0.value) }
   }
 
   /// Replaces each path in a kustomization, or in a plugin's configuration. Nil removes the entry.
@@ -150,5 +141,38 @@ struct Kustomization {
 
     default: return value
     }
+  }
+}
+
+extension Kustomization {
+  /// Returns nil if the folder has no file with one of kustomize's names.
+  init?(in folder: String, of tree: any FileTree) {
+    let paths = ManifestSearch.kustomizations.map { "\(folder)/\($0)" }.filter(tree.isFile)
+    guard let path = paths.first else { return nil }
+    self.init(path: path, folder: folder, content: .emptyObject)
+
+    // kustomize would refuse the folder, but it sees only the copy of one file.
+    guard paths.count == 1 else {
+      syntaxError = SyntaxError(.start, "the folder has more than one kustomization file")
+      return
+    }
+    let bytes: Bytes
+    do { bytes = try tree.contents(of: path) } catch {
+      syntaxError = SyntaxError(.start, error.message)
+      return
+    }
+    // Like kustomize, this takes the last of two fields with one name.
+    var duplicates: [ByteString] = []
+    do {
+      content = try OrderedValue(yaml: bytes, limits: .init(), duplicates: &duplicates).value
+    } catch { syntaxError = error }
+  }
+
+  /// Creates one that lists resources.
+  /// - Parameter path: the file that errors point to.
+  init(listing entries: [String], in folder: String, for path: String) {
+    let resources = entries.map { Value.string(ByteString($0)) }
+    self.init(path: path, folder: folder, content: .object(["resources": .array(resources)]))
+    isGenerated = true
   }
 }

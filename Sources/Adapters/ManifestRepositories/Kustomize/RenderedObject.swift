@@ -1,5 +1,4 @@
 internal import KeelsonDocuments
-internal import KeelsonManifestFolders
 internal import KeelsonManifests
 internal import KeelsonPrimitives
 
@@ -14,12 +13,35 @@ struct RenderedObject {
   var patches: [String] = []
   /// For an Application that is in no file, the ApplicationSet that generates it.
   var generator: Value?
+  /// The files that can change it. It is reported if the input has one of them.
+  var causes: Set<String>
+  /// What was not evaluated, although it can change the object. Then the object has no verdict.
+  var gap: Omission?
+  /// What applies it, if that is known.
+  var appliedBy: Sync?
 
   init(_ value: Value, from origin: String) {
     self.value = value
     self.origin = origin
+    causes = [origin]
   }
 
+  var title: ByteString {
+    let namespace = value.string("metadata", "namespace")
+    let name = value.string("metadata", "name")
+    return "\(value.string("kind")) \(namespace.isEmpty ? name : "\(namespace)/\(name)")"
+  }
+
+  /// Makes it depend on all that another object depends on.
+  mutating func inherit(from other: RenderedObject) {
+    causes.formUnion(other.causes)
+    gap = gap ?? other.gap
+  }
+}
+
+// MARK: Sources
+
+extension RenderedObject {
   /// One step from a map or a list to a part of it.
   private enum Step {
     case member(ByteString)
@@ -40,12 +62,15 @@ struct RenderedObject {
   }
 
   /// Returns the line with a text in the source of a field, or else in a patch or a generator's input.
-  func source(ofText text: ByteString, near field: ByteString, read: (String) -> [SourceNode])
+  func source(
+    ofText text: ByteString, near field: ByteString, in tree: any FileTree,
+    read: (String) -> [SourceNode]
+  )
     -> (file: String, position: Position)?
   {
     let traced = source(ofField: field, read: read)
     for file in [traced.file] + patches {
-      let contents = ByteString(decoding: PathFile(path: file).contents ?? [])
+      let contents = tree.text(of: file)
       let start = file == traced.file ? traced.position.line : 1
       let lines = contents.split(separator: "\n", omittingEmptySubsequences: false).enumerated()
       for (index, line) in lines where index + 1 >= start && ByteString(line).contains(text) {

@@ -1,79 +1,108 @@
 internal import KeelsonDocuments
+internal import KeelsonManifests
 internal import KeelsonPrimitives
 
 /// The reasons for which Argo CD refuses the destination of an Application, or one of its objects.
 struct ApplicationRules {
-  typealias Item = RepositoryReader.Item
-
-  private let result: Repository
   private let scopes: KindScopes
-  private var projects: [ByteString: [AppProject]] = [:]
+  private let projects: [ByteString: [AppProject]]
+  /// Whether a project may permit more than it says.
+  private let areProjectsExtended: Bool
 
   /// - Parameter projects: those of the cluster in which Argo CD runs.
-  init(projects: [AppProject], _ scopes: KindScopes, _ reader: RepositoryReader) {
-    result = reader.result
+  init(projects: [AppProject], _ scopes: KindScopes, _ settings: ToolSettings) {
     self.scopes = scopes
-    if reader.toolSettings.extendsProjects { return }
-    self.projects = Dictionary(grouping: projects) { $0.value.string("metadata", "name") }
+    self.projects = Dictionary(grouping: projects, by: \.name)
+    areProjectsExtended = settings.extendsProjects
   }
 
-  func check(_ item: Item) {
-    if Sync.isApplication(item.object.value) { checkApplication(item) }
-    if let order = item.order, !order.isFlux { checkNamespace(of: item, appliedBy: order.object) }
+  func check(_ object: RenderedObject) -> [Note] {
+    var notes = ArgoApplication(object.value).map { check(object, $0) } ?? []
+    if case .argo(let application, _)? = object.appliedBy?.tool {
+      notes += check(object, appliedBy: application)
+    }
+    return notes.map { $0.doubted(because: object.gap) }
   }
 
-  private func checkApplication(_ item: Item) {
-    let application = item.object
-    let spec = application.value["spec"] ?? .null
-    let destination = spec["destination"] ?? .null
-    guard destination.string("name").isEmpty != destination.string("server").isEmpty else {
-      guard item.isSelected else { return }
-      return result.reject(
-        application, at: "spec.destination",
-        "Argo CD needs a destination with either a name or a server")
+  private func check(_ object: RenderedObject, _ application: ArgoApplication) -> [Note] {
+    let destination = application.destination
+    guard destination.name.isEmpty != destination.server.isEmpty else {
+      let message: ByteString = "Argo CD needs a destination with either a name or a server"
+      return [Note(.rejection, about: object, at: "spec.destination", message)]
+    }
+    guard let forms = projects[application.project] else { return [] }
+    guard let project = Self.only(of: forms) else {
+      let subject: ByteString = "which form of \(forms[0].title) holds for \(object.title)"
+      return [Note(Omission(.unmodelled, subject), about: object)]
     }
 
-    guard let project = project(of: application, for: item) else { return }
-    if !project.permits(namespace: destination.string("namespace"), in: destination) {
-      result.reject(
-        application, at: "spec.destination",
-        "\(project.title) does not have this among its destinations")
+    var notes = project.unmodelled.map {
+      Note(Omission(.unmodelled, "\($0) of \(project.title)"), about: object)
     }
+    if project.impersonates {
+      notes.append(Note(Omission(.serviceAccount, "those of \(project.title)"), about: object))
+    }
+    notes += verdict(
+      project.admits(applicationIn: object.value.string("metadata", "namespace")) ? true : nil,
+      on: object, at: "metadata.namespace", "\(object.title) among its sourceNamespaces", project)
+    notes += verdict(
+      project.permits(namespace: destination.namespace, in: destination), on: object,
+      at: "spec.destination", "that of \(object.title) among its destinations", project)
 
     // The Secret of a repository can also add it to a project, so this is no error.
-    let sources = spec.list("sources") + [spec["source"]].compactMap(\.self)
-    for url in sources.map({ $0.string("repoURL") }) where !project.permits(repository: url) {
-      result.warn(
-        about: application, at: spec["source"] == nil ? "spec.sources" : "spec.source.repoURL",
-        "\(project.title) does not have \(url) among its sourceRepos")
+    for source in application.sources
+    where !areProjectsExtended && !project.permits(repository: source.repoURL) {
+      let message: ByteString =
+        "\(project.title) does not have \(source.repoURL) among its sourceRepos"
+      notes.append(Note(.warning, about: object, at: "\(source.field).repoURL", message))
     }
+    return notes.map { $0.caused(by: project.object.causes) }
   }
 
-  private func checkNamespace(of item: Item, appliedBy application: RenderedObject) {
-    let destination = application.value[path: "spec", "destination"] ?? .null
-    let namespace = item.object.value.string("metadata", "namespace")
+  private func check(_ object: RenderedObject, appliedBy application: ArgoApplication) -> [Note] {
+    guard let project = projects[application.project].flatMap(Self.only) else { return [] }
+    let scope = scopes.scope(of: object.value)
+    let kind = object.value.string("kind")
+
+    // Without its CRD, a kind is refused for certain only if neither scope would be permitted.
+    var isPermitted: Bool? = project.permits(kindOf: object.value, isNamespaced: scope.isNamespaced)
+    if isPermitted == false, !scope.isCertain,
+      project.permits(kindOf: object.value, isNamespaced: !scope.isNamespaced)
+    {
+      isPermitted = nil
+    }
+    let list: ByteString = scope.isNamespaced ? "namespaced" : "cluster-scoped"
+    var notes = verdict(
+      isPermitted, on: object, at: "kind", "\(kind) among its \(list) kinds", project)
+
     // The namespace of the destination is reported with the Application.
-    guard !namespace.isEmpty, namespace != destination.string("namespace"),
-      let project = project(of: application, for: item),
-      !project.permits(namespace: namespace, in: destination)
-    else { return }
-
-    let message: ByteString =
-      "\(project.title) does not have the namespace \(namespace) among its destinations"
-    switch scopes.scope(of: item.object.value) {
-    case .namespaced: result.reject(item.object, at: "metadata.namespace", message)
-    case .probablyNamespaced: result.warn(about: item.object, at: "metadata.namespace", message)
-    case .cluster: break
+    let namespace = object.value.string("metadata", "namespace")
+    if scope.isNamespaced, !namespace.isEmpty, namespace != application.destination.namespace {
+      let isPermitted = project.permits(namespace: namespace, in: application.destination)
+      notes += verdict(
+        isPermitted == false && !scope.isCertain ? nil : isPermitted, on: object,
+        at: "metadata.namespace", "the namespace \(namespace) among its destinations", project)
     }
+    return notes.map { $0.caused(by: project.object.causes) }
   }
 
-  /// Returns nil if the input has a part in neither, or if several clusters define the project differently.
-  private func project(of application: RenderedObject, for item: Item) -> AppProject? {
-    let named = projects[application.value.string("spec", "project")] ?? []
-    guard Set(named.map(\.value)).count == 1, item.isSelected || named.contains(where: \.isSelected)
-    else {
-      return nil
+  /// - Parameter entry: what the project must have, as in "X among its destinations".
+  private func verdict(
+    _ isPermitted: Bool?, on object: RenderedObject, at field: ByteString, _ entry: ByteString,
+    _ project: AppProject
+  ) -> [Note] {
+    if isPermitted == true { return [] }
+    guard isPermitted == false, !areProjectsExtended else {
+      return [Note(Omission(.unmodelled, "whether \(project.title) has \(entry)"), about: object)]
     }
-    return named.first
+    let message: ByteString = "\(project.title) does not have \(entry)"
+    return [
+      Note(.rejection, about: object, at: field, message).doubted(because: project.object.gap)
+    ]
+  }
+
+  /// Returns nil if several clusters define the project differently.
+  private static func only(of forms: [AppProject]) -> AppProject? {
+    Set(forms.map(\.object.value)).count == 1 ? forms.first : nil
   }
 }

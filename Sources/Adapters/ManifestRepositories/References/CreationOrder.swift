@@ -1,38 +1,58 @@
 internal import KeelsonDocuments
 internal import KeelsonPrimitives
 
-/// Which Flux Kustomizations create each object, and which others they have to wait for.
+/// What creates each object of a new cluster, and what that has to wait for.
 struct CreationOrder {
-  typealias Item = RepositoryReader.Item
-
-  /// Nil stands for anything but Flux, such as a person or an installer.
-  private var creators: [ObjectName: [ObjectName?]] = [:]
-  /// For a Kustomization, its dependencies and the one that applies it.
+  private var creators: [ObjectName: [RenderedObject]] = [:]
+  /// For a Flux Kustomization, its dependencies and the one that applies it.
   private var predecessors: [ObjectName: [ObjectName]] = [:]
 
-  init(of items: [Item]) {
-    for item in items {
-      let order = item.order.flatMap { ObjectName(of: $0.object.value) }
-      for name in ObjectName.all(dueTo: item.object.value) {
-        creators[name, default: []].append(order)
+  init(of objects: [RenderedObject]) {
+    for object in objects {
+      for name in ObjectName.all(dueTo: object.value) {
+        creators[name, default: []].append(object)
       }
 
-      guard let own = ObjectName(of: item.object.value), own.kind == "Kustomization" else {
-        continue
-      }
-      let dependencies = Reference.all(in: item.object).map(\.target).filter { $0.kind == own.kind }
-      predecessors[own, default: []] += dependencies + [order].compactMap(\.self)
+      guard let own = ObjectName(of: object.value), own.kind == "Kustomization" else { continue }
+      let dependencies = Reference.all(in: object).map(\.target).filter { $0.kind == own.kind }
+      predecessors[own, default: []] +=
+        dependencies + [Self.kustomization(of: object)].compactMap(\.self)
     }
   }
 
-  /// Returns the Kustomization that creates an object, if none can do so before another has succeeded.
-  func creator(of object: ObjectName, waitingFor user: ObjectName) -> ObjectName? {
-    let all = creators[object] ?? []
-    let waiting = all.compactMap(\.self).filter { creator in
-      // A Kustomization applies its Namespaces first, but reads its variables before anything else.
-      creator == user ? object.kind != "Namespace" : waits(creator, for: user)
+  /// Returns why a Kustomization never gets an object that it reads before it builds.
+  func obstacle(to target: ObjectName, readBy user: ObjectName) -> ByteString? {
+    obstacle(to: target, for: user) { $0 == user || waits($0, for: user) }
+  }
+
+  /// Returns why an object never gets its Namespace or its CRD.
+  func obstacle(to target: ObjectName, neededBy object: RenderedObject) -> ByteString? {
+    guard let sync = object.appliedBy else { return nil }
+    if let user = Self.kustomization(of: object) {
+      // A Kustomization applies its own Namespaces and CRDs first.
+      return obstacle(to: target, for: user) { $0 != user && waits($0, for: user) }
     }
-    return waiting.count == all.count ? waiting.first : nil
+
+    guard let all = creators[target], !ObjectName.all(dueTo: sync.object.value).contains(target),
+      all.allSatisfy({
+        $0.appliedBy?.title == sync.title && Self.wave(of: object) < Self.wave(of: $0)
+      })
+    else { return nil }
+    return
+      "it needs the \(target.title) first, but \(sync.title) applies that in a later phase or wave"
+  }
+
+  private func obstacle(to target: ObjectName, for user: ObjectName, isLate: (ObjectName) -> Bool)
+    -> ByteString?
+  {
+    let all = (creators[target] ?? []).map(Self.kustomization)
+    guard all.allSatisfy({ $0.map(isLate) == true }), case let creator?? = all.first else {
+      return nil
+    }
+    return """
+      \(user.title) needs the \(target.title) first, but only \(creator.title) creates it, and \
+      that comes later
+      """
   }
 
   private func waits(_ later: ObjectName, for earlier: ObjectName) -> Bool {
@@ -42,5 +62,18 @@ struct CreationOrder {
       pending += (predecessors[next] ?? []).filter { seen.insert($0).inserted }
     }
     return seen.contains(earlier)
+  }
+
+  /// Returns the Flux Kustomization that applies an object; nil for a person or another tool.
+  private static func kustomization(of object: RenderedObject) -> ObjectName? {
+    object.appliedBy.flatMap { ObjectName(of: $0.object.value) }
+  }
+
+  /// Source: https://argo-cd.readthedocs.io/en/stable/user-guide/sync-waves.
+  private static func wave(of object: RenderedObject) -> (phase: Int, wave: Int64) {
+    let annotations = object.value[path: "metadata", "annotations"] ?? .null
+    let hooks = annotations.string("argocd.argoproj.io/hook").split(separator: ",").map(\.trimmed)
+    let phase = hooks.contains("PreSync") ? -1 : hooks.isEmpty || hooks.contains("Sync") ? 0 : 1
+    return (phase, Int64(annotations.string("argocd.argoproj.io/sync-wave")) ?? 0)
   }
 }

@@ -3,21 +3,18 @@ internal import KeelsonPrimitives
 
 /// Kustomizations and HelmReleases that wait for each other, so that Flux applies none of them.
 struct DependencyCycle {
-  typealias Item = RepositoryReader.Item
-
   private struct Edge {
     var target: ObjectName
     /// The entry of `dependsOn`; nil if a Kustomization with `wait` waits for what it applies.
     var reference: Reference?
-    var isSelected = false
   }
 
   /// An entry of `dependsOn` in the input that is part of the cycle.
   let reference: Reference
   let message: ByteString
 
-  static func all(in items: [Item]) -> [DependencyCycle] {
-    let edges = blockedEdges(edges(among: items))
+  static func all(in objects: [RenderedObject], concerning input: Input) -> [DependencyCycle] {
+    let edges = blockedEdges(edges(among: objects))
     var cycles: [DependencyCycle] = []
     var visited: Set<ObjectName> = []
 
@@ -30,7 +27,10 @@ struct DependencyCycle {
         current = edge.target
       }
       let cycle = Array(path.drop { $0.from != current })
-      guard let first = cycle.firstIndex(where: \.edge.isSelected),
+      guard
+        let first = cycle.firstIndex(where: {
+          ($0.edge.reference?.owner).map(input.concerns) == true
+        }),
         let reference = cycle[first].edge.reference
       else { continue }
 
@@ -46,23 +46,23 @@ struct DependencyCycle {
     return cycles
   }
 
-  private static func edges(among items: [Item]) -> [ObjectName: [Edge]] {
+  private static func edges(among objects: [RenderedObject]) -> [ObjectName: [Edge]] {
     var edges: [ObjectName: [Edge]] = [:]
-    for item in items {
-      guard let name = ObjectName(of: item.object.value), name.isOfFlux else { continue }
+    for object in objects {
+      guard let name = ObjectName(of: object.value), name.isOfFlux else { continue }
 
       // These are the first references. With `readyExpr`, a dependency need not be ready.
       let dependencies = zip(
-        item.object.value.list("spec", "dependsOn"), Reference.all(in: item.object))
+        object.value.list("spec", "dependsOn"), Reference.all(in: object))
       for (entry, reference) in dependencies
       where entry["readyExpr"] == nil && reference.target.kind == name.kind {
         edges[name, default: []].append(
-          Edge(target: reference.target, reference: reference, isSelected: item.isSelected))
+          Edge(target: reference.target, reference: reference))
       }
 
       // Flux keeps a Kustomization that applies itself from waiting for itself.
-      if let order = item.order, order.spec["wait"] == true, order.destination == nil,
-        let parent = ObjectName(of: order.object.value), parent != name
+      if let sync = object.appliedBy, sync.flux?.waits == true, sync.destination == nil,
+        let parent = ObjectName(of: sync.object.value), parent != name
       {
         edges[parent, default: []].append(Edge(target: name))
       }

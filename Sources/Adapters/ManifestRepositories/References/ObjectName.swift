@@ -5,13 +5,14 @@ package import KeelsonPrimitives
 /// Identifies an object of a kind that Flux or Argo CD can refer to.
 package struct ObjectName: Hashable, Sendable {
   package let kind: ByteString
-  /// Empty for a Namespace, and if the object may be in any.
+  /// Empty for a cluster-scoped kind, and if the object may be in any.
   package let namespace: ByteString
   package let name: ByteString
 
   private static let sourceGroup: ByteString = "source.toolkit.fluxcd.io"
   private static let groups: [ByteString: ByteString] = [
     "ConfigMap": "", "Secret": "", "Namespace": "", "AppProject": "argoproj.io",
+    "CustomResourceDefinition": "apiextensions.k8s.io",
     "Kustomization": "kustomize.toolkit.fluxcd.io", "HelmRelease": "helm.toolkit.fluxcd.io",
     "Bucket": sourceGroup, "ExternalArtifact": sourceGroup, "GitRepository": sourceGroup,
     "HelmChart": sourceGroup, "HelmRepository": sourceGroup, "OCIRepository": sourceGroup,
@@ -19,9 +20,12 @@ package struct ObjectName: Hashable, Sendable {
 
   static let kindsOfFlux = Set(groups.filter { $0.value.hasSuffix(".toolkit.fluxcd.io") }.keys)
 
+  /// The source that Flux's installers create. It may also be of another kind.
+  static let bootstrapSource = ObjectName("GitRepository", "flux-system", in: "flux-system")
+
   init(_ kind: ByteString, _ name: ByteString, in namespace: ByteString = "") {
     self.kind = kind
-    self.namespace = kind == "Namespace" ? "" : namespace
+    self.namespace = kind == "Namespace" || kind == "CustomResourceDefinition" ? "" : namespace
     self.name = name
   }
 
@@ -68,9 +72,9 @@ package struct ObjectName: Hashable, Sendable {
       names.append(ObjectName(spec.string("sync", "kind"), name, in: namespace))
     case "HelmRelease" where spec[path: "install", "createNamespace"] == true:
       names.append(ObjectName("Namespace", spec.string("targetNamespace")))
-    case "Application"
-    where spec.list("syncPolicy", "syncOptions").contains("CreateNamespace=true"):
-      names.append(ObjectName("Namespace", spec.string("destination", "namespace")))
+    case "Application":
+      guard let application = ArgoApplication(object), application.createsNamespace else { break }
+      names.append(ObjectName("Namespace", application.destination.namespace))
     default: break
     }
     return names

@@ -9,6 +9,8 @@ struct Reference {
   var owner: RenderedObject
   var field: ByteString
   var target: ObjectName
+  /// Whether the target must exist before the API server accepts an object.
+  var precedesApply = false
 
   /// Returns the references of an object of Flux, or of an Application.
   static func all(in owner: RenderedObject) -> [Reference] {
@@ -49,11 +51,11 @@ struct Reference {
       }
     case "HelmChart": add("sourceRef", spec["sourceRef"])
     case nil where object["kind"] == "ArtifactGenerator": addEach("sources", spec.list("sources"))
-    case nil where Sync.isApplication(object):
+    case nil:
+      guard let application = ArgoApplication(object) else { break }
       add("project", naming: "AppProject")
       // The objects of other sources tell themselves which namespaces they need.
-      let isLocal = Sync(application: owner).destination == nil
-      if isLocal, UnrenderedChart(object) != nil {
+      if application.destination.isLocal, UnrenderedChart(object) != nil {
         add("destination.namespace", naming: "Namespace")
       }
     default: break
@@ -62,16 +64,17 @@ struct Reference {
   }
 
   /// Returns the reference of an object to its namespace.
-  /// - Parameter order: what applies it. The reference is the order's if that sets the namespace.
-  static func namespace(of object: RenderedObject, appliedBy order: Sync) -> Reference? {
+  /// - Parameter sync: what applies it. The reference is the sync's if that sets the namespace.
+  static func namespace(of object: RenderedObject, appliedBy sync: Sync) -> Reference? {
     let name = object.value.string("metadata", "namespace")
     if name.isEmpty { return nil }
 
     let target = ObjectName("Namespace", name)
-    let field: ByteString = order.isFlux ? "spec.targetNamespace" : "spec.destination.namespace"
-    if order.object.value.value(at: FieldError.steps(of: field))?.string == name {
-      return Reference(owner: order.object, field: field, target: target)
+    if sync.targetNamespace.name == name {
+      return Reference(
+        owner: sync.object, field: sync.targetNamespace.field, target: target, precedesApply: true)
     }
-    return Reference(owner: object, field: "metadata.namespace", target: target)
+    return Reference(
+      owner: object, field: "metadata.namespace", target: target, precedesApply: true)
   }
 }

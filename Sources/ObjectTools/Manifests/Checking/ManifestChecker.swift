@@ -28,6 +28,8 @@ public struct ManifestChecker: Sendable {
   var kindsWithoutCRD: Set<GroupVersionKind> = []
   /// Whether `UnlistedFields` of those kinds get a warning in place of an error.
   var ignoresMissingSchemas = false
+  /// Whether a field that may be newer than the schema of a catalog gets only a warning.
+  var allowsUnlistedFields = false
   var release = TargetRelease.newest
 
   public enum Outcome {

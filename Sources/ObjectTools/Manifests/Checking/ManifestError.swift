@@ -18,6 +18,8 @@ public struct ManifestError: Error, Hashable, Sendable, ByteStringConvertible {
   package var omission: Omission?
   /// Whether `file` is the name of a cluster or a resource, which no viewer can open.
   package var namesNoFile = false
+  /// The kustomization or the object of Flux or Argo CD that has rendered the object, if any.
+  package var renderer: ByteString?
   /// Whether the object is left out on purpose.
   var isSkipped = false
   /// The object, if it fails because of the store's state, and not because of its manifest.
@@ -46,7 +48,7 @@ public struct ManifestError: Error, Hashable, Sendable, ByteStringConvertible {
 
   /// The error on one line: `FILE:LINE:COLUMN: message`.
   public var description: ByteString {
-    let text = TerminalText.message(message)
+    let text = TerminalText.message(message + (renderer.map { " (rendered by \($0))" } ?? ""))
     return position.map { "\(file):\($0): \(text)" } ?? "\(file): \(text)"
   }
 }

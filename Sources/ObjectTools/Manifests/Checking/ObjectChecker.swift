@@ -74,7 +74,7 @@ struct ObjectChecker {
 
   /// Returns the findings as warnings, if all are about fields that may be newer than the schema.
   private func warningsIfOnlyUnlisted() -> [ManifestError]? {
-    guard rules.ignoresMissingSchemas, hasCatalogSchema, let schema else { return nil }
+    guard rules.allowsUnlistedFields, hasCatalogSchema, let schema else { return nil }
     let unlisted = UnlistedFields(in: root, schema)
     var warnings: [ManifestError] = []
     for var warning in errors {

@@ -13,6 +13,8 @@ package struct ValidationOptions: Sendable {
   package var release = TargetRelease.newest
   /// Whether custom resources without a CRD are skipped.
   package var ignoresMissingSchemas = false
+  /// Whether a field that may be newer than the schema of a catalog gets a warning, and no error.
+  package var allowsUnlistedFields = false
   /// The kinds to leave out: `KIND` or `APIVERSION/KIND`.
   package var skippedKinds: [ByteString] = []
   /// Whether strings may contain `UnknownValues.marker`.
@@ -28,10 +30,6 @@ package struct ValidationOptions: Sendable {
   var kindsWithoutCRD: Set<GroupVersionKind> = []
   /// The CEL source of each admission policy, by its name.
   var policySources: [ByteString: ByteString] = [:]
-
-  var readingRules: DocumentStream.Rules {
-    .init(strictFiles: Set(appliers.filter { $0.value == .flux }.keys))
-  }
 
   /// - Parameter input: how the files are read.
   package init(reading input: ImportOptions = ImportOptions()) {
@@ -63,6 +61,7 @@ extension ManifestChecker {
     hasUnknownValues = options.hasUnknownValues
     kindsWithoutCRD = options.kindsWithoutCRD
     ignoresMissingSchemas = options.ignoresMissingSchemas
+    allowsUnlistedFields = options.allowsUnlistedFields
     skippedKinds = Set(options.skippedKinds.map { $0.lowercased() })
   }
 }

@@ -12,8 +12,6 @@ struct DocumentStream {
     var refusesEmptyFiles = false
     /// The budget for parsing all files once.
     var stepsMax = Int.max
-    /// The names of the files that kustomize reads, which refuses what kubectl only doubts.
-    var strictFiles: Set<ByteString> = []
   }
 
   private struct OpenFile {
@@ -64,8 +62,7 @@ struct DocumentStream {
 
       let reader = DocumentReader(
         source, limits: DocumentLimits(), splitsLists: rules.splitsLists,
-        mentioning: sections.flatMap(\.keywords),
-        likeKubectl: !rules.strictFiles.contains(file.name))
+        mentioning: sections.flatMap(\.keywords))
       current = OpenFile(
         name: file.name, producer: .init(ofFileStartingWith: source.start), reader: reader)
       return nil

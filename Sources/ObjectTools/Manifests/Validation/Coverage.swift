@@ -34,7 +34,7 @@ package struct Coverage {
     checked = findings.summary.applied + findings.summary.failed - unjudged
   }
 
-  package var hasGaps: Bool { groups.contains(where: \.omission.cause.leavesGap) }
+  package var causes: Set<Omission.Cause> { Set(groups.map(\.omission.cause)) }
 
   private var byCause: [(cause: Omission.Cause, groups: [Group])] {
     Omission.Cause.allCases.map { cause in (cause, groups.filter { $0.omission.cause == cause }) }
@@ -70,10 +70,14 @@ package struct Coverage {
     return lines.map { TerminalText.printable($0) }
   }
 
+  /// Most repositories have charts, so these get no warning at a file.
+  private static let chartCauses: [Omission.Cause] = [.chart, .unrenderedChart]
+
   /// One warning for each gap, at its first place. Fields and constraints have their own.
   var warnings: [ManifestError] {
     let gaps = byCause.filter {
-      $0.cause.leavesGap && ![.unlistedField, .unusableConstraint].contains($0.cause)
+      $0.cause.leavesGap
+        && !(Self.chartCauses + [.unlistedField, .unusableConstraint]).contains($0.cause)
     }
     return gaps.flatMap(\.groups).map { group in
       let cause = group.omission.cause
@@ -89,7 +93,7 @@ package struct Coverage {
   var notes: [ByteString] {
     let notes: [ByteString] = groups.compactMap { group in
       let cause = group.omission.cause
-      if cause.leavesGap || cause == .otherTool { return nil }
+      if cause.leavesGap && !Self.chartCauses.contains(cause) || cause == .otherTool { return nil }
       let count = cause == .unrenderedChart ? "\(group.notices.count) " : ""
       return "\(cause.title): \(count)\(group.omission.subject)"
     }

@@ -130,7 +130,7 @@ package struct ManifestValidation {
     var options = options
     options.kinds = known.table
     let crds = planner(into: StagedStore(over: context), options, DirectAdmission())
-    let input = try ManifestInput(clusters.flatMap(\.files), options.readingRules, holding: [])
+    let input = try ManifestInput(clusters.flatMap(\.files), .init(), holding: [])
     try await crds.write(.namespacesAndCRDs, of: input)
     try await crds.kinds.load()
 
@@ -297,7 +297,7 @@ package struct ManifestValidation {
       case .pruned, .progressed, .changedAccess, .changedRelated: break
       }
     }
-    try await planner.write(ManifestInput(files, options.readingRules))
+    try await planner.write(ManifestInput(files, .init()))
 
     findings.valid.removeAll { options.contextFiles.contains($0.file) }
     findings.warnings.removeAll { options.contextFiles.contains($0.file) }

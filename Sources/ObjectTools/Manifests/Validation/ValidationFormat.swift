@@ -6,10 +6,13 @@ package import KeelsonPrimitives
 package enum ValidationFormat: ByteString, CaseIterable, Sendable {
   case text, json, junit, sarif, github
 
-  package func render(_ findings: ManifestValidation.Findings) -> ByteString {
+  package func render(_ all: ManifestValidation.Findings) -> ByteString {
+    var findings = all
+    findings.errors = Self.merged(all.errors)
+    findings.warnings = Self.merged(all.warnings)
     let summary = findings.summary
     let totals = "\(summary.applied) valid, \(summary.failed) invalid, \(summary.skipped) skipped"
-    let coverage = Coverage(findings)
+    let coverage = Coverage(all)
     let warnings = coverage.warnings + findings.warnings
     let lines: [ByteString] =
       switch self {
@@ -23,6 +26,26 @@ package enum ValidationFormat: ByteString, CaseIterable, Sendable {
           + [coverage.headline, totals].compactMap(\.self)
       }
     return lines.joined(separator: "\n") + "\n"
+  }
+
+  /// Returns each message about one source line once. Many overlays may render that line.
+  private static func merged(_ messages: [ManifestError]) -> [ManifestError] {
+    func key(_ error: ManifestError) -> ManifestError {
+      ManifestError(file: error.file, position: error.position, message: error.message)
+    }
+    var counts = Dictionary(messages.map { (key($0), 1) }, uniquingKeysWith: +)
+
+    return messages.compactMap { first in
+      guard let count = counts.removeValue(forKey: key(first)) else { return nil }
+      var error = first
+      switch (count, exchange(&error.renderer, with: nil)) {
+      case (1, nil): break
+      case (1, let renderer?): error.message += " (rendered by \(renderer))"
+      case (_, nil): error.message += " (\(count) times)"
+      case (_, let renderer?): error.message += " (\(count) times, first rendered by \(renderer))"
+      }
+      return error
+    }
   }
 
   private static func messages(_ findings: ManifestValidation.Findings) -> [ByteString] {

@@ -92,8 +92,6 @@ struct Apply: AsyncParsableCommand {
     let files = try input.files(for: "apply")
     let suffix = dryRun ? " (dry run)" : ""
     let target = try await server.open(global, toWrite: !dryRun)
-    try await input.skippedSubfolders(for: "apply", besides: files)?
-      .check(applying: files, query, to: target)
 
     let report = ApplyReport(suffix: suffix, files: files)
     if duration != nil { report.applied = [] }

@@ -52,8 +52,6 @@ struct Diff: AsyncParsableCommand {
     query["dryRun"] = "All"
     let files = try input.files(for: "diff")
     let target = try await source.open(global)
-    try await input.skippedSubfolders(for: "diff", besides: files)?
-      .check(applying: files, query, to: target)
 
     let report = ApplyReport(listsObjects: false, files: files)
     let summary = try await target.apply(files, query, report: report).summary

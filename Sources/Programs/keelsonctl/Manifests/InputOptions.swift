@@ -65,15 +65,13 @@ struct InputOptions: ParsableArguments {
     return names
   }
 
+  /// Returns the manifests to apply. It fails if a subfolder is neither read nor excluded.
   func files(for command: String) throws(Failure) -> [any ManifestFile] {
-    try ManifestFiles.find(names(for: command), isRecursive: recursive, excluding: exclude)
-      + kustomize.map(ManifestFiles.rendered)
-  }
-
-  func skippedSubfolders(for command: String, besides files: [any ManifestFile]) throws(Failure)
-    -> SkippedSubfolders?
-  {
-    SkippedSubfolders(
-      of: try names(for: command), isRecursive: recursive, excluding: exclude, besides: files)
+    let names = try names(for: command)
+    let files = try ManifestFiles.find(names, isRecursive: recursive, excluding: exclude)
+    let skipped = SkippedSubfolders(
+      of: names, isRecursive: recursive, excluding: exclude, besides: files)
+    if let skipped { throw skipped.refusal }
+    return try files + kustomize.map(ManifestFiles.rendered)
   }
 }

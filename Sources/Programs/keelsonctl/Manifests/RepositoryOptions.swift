@@ -1,6 +1,5 @@
 internal import ArgumentParser
 internal import Glibc
-internal import KeelsonDocuments
 internal import KeelsonManifestFolders
 internal import KeelsonManifestRepositories
 internal import KeelsonManifests
@@ -28,23 +27,41 @@ struct RepositoryOptions: ParsableArguments {
     completion: .list(Self.restrictors))
   var loadRestrictor = Self.restrictors[0]
 
+  @Option(
+    valueName: "cause",
+    help:
+      "Do not fail because of what is unchecked for this cause, such as unrendered-chart; may be repeated.",
+    completion: .list(Self.causes))
+  var allowUnchecked: [String] = []
+
   private static let restrictors = ["LoadRestrictionsRootOnly", "LoadRestrictionsNone"]
+  private static let causes = Omission.Cause.allCases.filter(\.leavesGap).map {
+    String($0.rawValue)
+  }
+
+  func gapPolicy() throws(Failure) -> GapPolicy {
+    var policy = GapPolicy()
+    for name in allowUnchecked.flatMap({ $0.split(separator: ",") }) {
+      guard let cause = Omission.Cause(rawValue: ByteString(name)), cause.leavesGap else {
+        throw .badArguments("--allow-unchecked takes \(Self.causes.joined(separator: ", "))")
+      }
+      policy.allowed.insert(cause)
+    }
+    return policy
+  }
 
   /// - Parameter names: the values of `-f`.
   /// - Parameter kustomizations: the values of `-k`.
-  /// - Parameter others: what the cluster has besides.
+  /// - Parameter base: the options that no flag of this group sets.
   func read(
     _ names: [String], kustomizations: [String] = [], isRecursive: Bool,
-    excluding patterns: [String], besides others: Repository? = nil
+    excluding patterns: [String], _ base: Repository.Options = .init()
   ) throws(Failure) -> Repository {
-    var options = Repository.Options()
+    var options = base
     options.search.isRecursive = isRecursive
     options.search.excluded = patterns
     options.fetchesRemoteBases = fetchRemoteBases
     options.isLimitedToApplied = onlyApplied
-    options.hasPolicyParameters =
-      others?.clusters.flatMap { $0.rules() }.contains { $0[path: "spec", "paramKind"] != nil }
-      ?? false
 
     guard Self.restrictors.contains(loadRestrictor) else {
       throw .badArguments("--load-restrictor must be \(Self.restrictors.joined(separator: " or "))")
@@ -73,7 +90,7 @@ struct RepositoryOptions: ParsableArguments {
     let piped =
       try ManifestFiles.find(streams, isRecursive: false)
       + kustomizations.map(ManifestFiles.rendered)
-    do { return try Repository.read(paths, and: piped, options) } catch {
+    do { return try Repository(paths, and: piped, options) } catch {
       throw Failure(searching: error)
     }
   }

@@ -1,11 +1,9 @@
-internal import KeelsonManifestFolders
 internal import KeelsonManifestRepositories
 internal import KeelsonManifests
 internal import KeelsonObjectPrinting
-internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 
-/// Manifests that a command has not read, because they are in subfolders and `-R` was not given.
+/// Manifests that a command has not read, because they are in subfolders or behind links.
 struct SkippedSubfolders {
   private let example: ByteString
 
@@ -15,32 +13,24 @@ struct SkippedSubfolders {
     of names: [String], isRecursive: Bool, excluding patterns: [String] = [],
     besides files: [any ManifestFile]
   ) {
-    var search = ManifestSearch()
-    search.isRecursive = isRecursive
-    search.excluded = patterns
-    guard let file = search.firstManifest(inSubfoldersOf: names, besides: files.map(\.name)) else {
-      return nil
+    let tree = DiskTree()
+    lazy var read = Set(files.compactMap { tree.canonical(String($0.name)) })
+    let folders = UnreadFolder.all(below: names, isRecursive: isRecursive, excluding: patterns) {
+      read.contains($0)
     }
-    example = TerminalText.printable(file.name)
+    guard let first = folders.first else { return nil }
+    example = TerminalText.printable(ByteString(first.example ?? first.name))
   }
 
   func warn() {
     Output.writeError("Warning: files in subfolders are not read without -R, such as \(example)\n")
   }
 
-  /// Warns, or throws if the apply would prune. Its objects may be those of the skipped files.
-  func check(
-    applying files: [any ManifestFile], _ query: ObjectSource.Query, to target: any ObjectSource
-  ) async throws {
-    guard query["prune"] == "true" else { return warn() }
-    let preview = query.merging(["dryRun": "All", "diff": "false"]) { $1 }
-    let count = try await target.preview(files, preview).summary.pruned ?? 0
-    guard count > 0 else { return warn() }
-
-    throw Failure(
+  /// The failure of an apply, whose result would lack the objects of these files.
+  var refusal: Failure {
+    Failure(
       .error,
-      "nothing was written, because --prune would delete \(counted(count, "object")) while "
-        + "subfolders with manifests were not read, such as \(example); give -R to read them, or "
-        + "--exclude to leave them out")
+      "nothing was written, because subfolders with manifests were not read, such as \(example); "
+        + "\(Omission.Cause.subfolder.remedy)")
   }
 }

@@ -7,7 +7,6 @@ internal import KeelsonManifests
 internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
-internal import KeelsonSerialization
 internal import KeelsonSourceClients
 
 struct Validate: AsyncParsableCommand {
@@ -24,7 +23,8 @@ struct Validate: AsyncParsableCommand {
       are checked together, with their references. Helm charts and the files of other tools \
       are skipped. The summary says what was not checked, and why.
 
-      The exit code is 0 if all objects are valid, 1 if some are not, and 2 if it could not run.
+      The exit code is 0 if all objects are valid, 1 if some are not or if a subfolder or a \
+      remote base was not read, and 2 if it could not run.
       """,
     examples: [
       "\(Invocation.kube) validate -R -f manifests/ --with crds/",
@@ -55,10 +55,10 @@ struct Validate: AsyncParsableCommand {
   @Option(valueName: "kind", help: "Skip the objects of this kind; may be repeated.")
   var skip: [String] = []
 
-  @Flag(help: "Skip custom resources without a schema, and fields that may be newer than one.")
+  @Flag(help: "Skip custom resources without a schema.")
   var ignoreMissingSchemas = false
 
-  @Flag(help: "Exit with 1 if objects could not be checked.")
+  @Flag(help: "Exit with 1 if objects or charts could not be checked.")
   var failOnUnchecked = false
 
   @Flag(
@@ -91,36 +91,84 @@ struct Validate: AsyncParsableCommand {
       throw Failure.badArguments(
         "--kubernetes-version must be between \(TargetRelease.oldest) and \(TargetRelease.newest)")
     }
+    var validation = RepositoryValidation(
+      now: { WallClock.seconds }, random: { SystemRandomNumberGenerator.number })
+    validation.options = try options(for: release)
+    validation.gaps = try reading.gapPolicy()
+    validation.gaps.failsOnUnchecked = failOnUnchecked
+    let locations = try SchemaLocations(schemaLocation)
+    if !schemaLocation.isEmpty { validation.schemas = { try await locations.schema(of: $0) } }
+
+    let (repository, given) = try readManifests()
+    if render { return try printObjects(of: repository, validation.gaps) }
+    validation.given = given
+    for notice in given.skipped where notice.omission?.cause.leavesGap == true {
+      Output.writeError("Warning: \(notice)\n")
+    }
+    if withCluster {
+      try await addCluster(to: &validation, for: repository.clusters + given.clusters)
+    }
+
+    let verdict: RepositoryValidation.Verdict
+    do { verdict = try await validation.verdict(on: repository) } catch let error
+      as RepositoryValidation.InvalidContext
+    {
+      throw Failure(error.errors, heading: "the manifests of --with are invalid:\n")
+    }
+    // A commit hook names its files without -f, and they may all belong to other tools.
+    try report(
+      verdict, as: format, expectsObjects: repository.expectsObjects || !input.filename.isEmpty)
+  }
+
+  private func options(for release: TargetRelease) throws -> ValidationOptions {
     var options = ValidationOptions(reading: try AtomicRequest(flags: input.query()).options)
     options.release = release
     options.ignoresMissingSchemas = ignoreMissingSchemas
     options.skippedKinds = skip.flatMap { $0.split(separator: ",") }.map { ByteString(String($0)) }
-    let locations = try SchemaLocations(schemaLocation)
+    return options
+  }
 
+  /// Returns the input, and the files of `--with`, which count whether or not a cluster applies them.
+  private func readManifests() throws -> (input: Repository, given: Repository) {
     let names = try input.names(for: "validate")
-    let given = try givenManifests()
+    var options = Repository.Options()
+    var whole = reading
+    whole.onlyApplied = false
+    let given = try whole.read(
+      render ? [] : with, isRecursive: true, excluding: input.exclude, options)
+
+    options.hasStrictReferences = strictReferences
+    let rules = given.clusters.flatMap { $0.rules() }
+    options.parameterKinds = Set(rules.compactMap { $0[path: "spec", "paramKind", "kind"]?.string })
     let repository = try reading.read(
       names, kustomizations: input.kustomize, isRecursive: input.recursive,
       excluding: input.exclude,
-      besides: given)
-    if render { return try printObjects(of: repository) }
+      options)
+    return (repository, given)
+  }
 
-    let cluster = withCluster ? try kube.connect() : nil
-    let validation = try await validation(of: repository, given, cluster, options)
-    var lookUp: ManifestValidation.SchemaLookup?
-    if !schemaLocation.isEmpty { lookUp = { try await locations.schema(of: $0) } }
-    var findings = try await validation.validate(repository.clusters, schemas: lookUp)
-    let objects = findings.summary.objects
-    repository.complete(&findings)
-    try await MissingObjects(
-      given: given, cluster: cluster.map { APISource($0) }, isStrict: strictReferences
-    )
-    .report(of: repository, to: &findings)
+  /// Adds the objects of the kubeconfig's cluster that bear on the manifests.
+  private func addCluster(
+    to validation: inout RepositoryValidation, for clusters: [ClusterManifests]
+  )
+    async throws
+  {
+    let client = try kube.connect()
+    let source = APISource(client)
+    validation.namespace = ByteString(client.namespace ?? "default")
+    if input.namespace == nil { validation.options.defaultNamespace = validation.namespace }
+    validation.stored = try await source.validationRecords(
+      for: Set(clusters.flatMap { $0.customKinds() }), rules: clusters.flatMap { $0.rules() })
+    let kinds = try await source.kinds().table
+    validation.exists = { await source.has($0, among: kinds) }
+  }
 
-    // A renderer that has failed leaves empty input, which must not pass. A commit hook
-    // names its files without -f, and they may all belong to other tools.
-    let expectsObjects = repository.expectsObjects || !input.filename.isEmpty
-    guard objects > 0 || findings.summary.failed > 0 || !expectsObjects else {
+  private func report(
+    _ verdict: RepositoryValidation.Verdict, as format: ValidationFormat, expectsObjects: Bool
+  ) throws {
+    let findings = verdict.findings
+    // A renderer that has failed leaves empty input, which must not pass.
+    guard verdict.hasObjects || !expectsObjects else {
       // The objects may all be in what was left out, such as a remote base.
       for line in Coverage(findings).lines {
         Output.writeError("\(line)\n")
@@ -132,54 +180,26 @@ struct Validate: AsyncParsableCommand {
     if findings.errors.contains(where: { $0.position == nil }) {
       throw Failure(.inputOutput, "a file cannot be read")
     }
-    if findings.summary.failed > 0 { throw CheckFailed() }
-    if failOnUnchecked, Coverage(findings).hasGaps || !repository.unread.isEmpty {
-      Output.writeError("Error: some objects were not checked, and --fail-on-unchecked is set\n")
-      throw CheckFailed()
+    if verdict.passes { return }
+    if !verdict.gaps.isEmpty {
+      explain(verdict.gaps)
+    } else if verdict.lacksContext {
+      Output.writeError(
+        "Error: some rules around the input could not be read, and --fail-on-unchecked is set\n")
     }
+    throw CheckFailed()
   }
 
-  /// Reads the files of `--with`, which count whether or not a cluster applies them.
-  private func givenManifests() throws -> Repository {
-    var reading = reading
-    reading.onlyApplied = false
-    return try reading.read(render ? [] : with, isRecursive: true, excluding: input.exclude)
+  private func explain(_ gaps: [Omission.Cause]) {
+    let names = gaps.map(\.rawValue).joined(separator: ",")
+    let reason: ByteString =
+      gaps.allSatisfy(\.isUnreadInput)
+      ? "some of the input was not read"
+      : "some objects were not checked, and --fail-on-unchecked is set"
+    Output.writeError("Error: \(reason); to accept that, give --allow-unchecked \(names)\n")
   }
 
-  /// Returns a validation whose cluster has the objects of `--with-cluster` and `--with`.
-  private func validation(
-    of repository: Repository, _ given: Repository, _ cluster: APIClient?,
-    _ options: ValidationOptions
-  ) async throws -> ManifestValidation {
-    var stored: [StoredRecord] = []
-    var namespace: ByteString = "default"
-    if let client = cluster {
-      namespace = ByteString(client.namespace ?? "default")
-      let clusters = repository.clusters + given.clusters
-      stored = try await APISource(client).validationRecords(
-        for: Set(clusters.flatMap { $0.customKinds() }), rules: clusters.flatMap { $0.rules() })
-    }
-
-    var options = options
-    if input.namespace == nil { options.defaultNamespace = namespace }
-    options.hasUnknownValues = repository.hasUnknownValues || given.hasUnknownValues
-    options.contextFiles = repository.contextFiles
-    options.appliers = repository.appliers
-    let validation = ManifestValidation(
-      options, stored: stored, now: { WallClock.seconds },
-      random: { SystemRandomNumberGenerator.number })
-    let invalid = try await validation.assume(given.clusters.flatMap(given.input), in: namespace)
-    let problems = given.errors + invalid.map(given.traced)
-    guard problems.isEmpty else {
-      throw Failure(problems, heading: "the manifests of --with are invalid:\n")
-    }
-    for notice in given.skipped where notice.omission?.cause.leavesGap == true {
-      Output.writeError("Warning: \(notice)\n")
-    }
-    return validation
-  }
-
-  private func printObjects(of repository: Repository) throws {
+  private func printObjects(of repository: Repository, _ policy: GapPolicy) throws {
     var errors = repository.errors
     for cluster in repository.clusters {
       errors += repository.forEachObject(in: cluster) { object, source, renderer in
@@ -190,6 +210,8 @@ struct Validate: AsyncParsableCommand {
       }
     }
     for message in repository.skipped + errors { Output.writeError("\(message)\n") }
-    if !errors.isEmpty { throw CheckFailed() }
+    let gaps = policy.refused(among: repository.skipped.compactMap(\.omission?.cause))
+    if !gaps.isEmpty { explain(gaps) }
+    if !errors.isEmpty || !gaps.isEmpty { throw CheckFailed() }
   }
 }

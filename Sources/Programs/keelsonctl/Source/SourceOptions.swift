@@ -133,29 +133,27 @@ struct ManifestOptions: ParsableArguments {
       + kustomize.map(ManifestFiles.rendered)
     try checkInput(files)
     SkippedSubfolders(of: filename, isRecursive: recursive, besides: files)?.warn()
-    return try await Self.source(holding: files, in: namespace)
+    let (source, errors) = try await Self.source(holding: files, in: namespace)
+    guard errors.isEmpty else { throw Failure(errors) }
+    return source
   }
 
-  /// Returns a new cluster with the objects of the files.
-  /// - Parameter tolerates: whether an invalid object is left out, instead of failing the command.
+  /// Returns a new cluster with the valid objects of the files, and the errors of the others.
   static func source(
-    holding files: [any ManifestFile], of repository: Repository? = nil, in namespace: String?,
-    tolerates: (ManifestError) -> Bool = { _ in false }
-  ) async throws -> any ObjectSource {
+    holding files: [any ManifestFile], of repository: Repository? = nil, in namespace: String?
+  ) async throws -> (source: any ObjectSource, errors: [ManifestError]) {
     var options = ValidationOptions()
     options.namespace = namespace.map(ByteString.init)
     options.hasUnknownValues = repository?.hasUnknownValues ?? false
     let validation = ManifestValidation(
       options, now: { WallClock.seconds }, random: { SystemRandomNumberGenerator.number })
     let errors = try await validation.assume(files).map { repository?.traced($0) ?? $0 }
-      .filter { !tolerates($0) }
-    guard errors.isEmpty else { throw Failure(errors) }
     let source = StoreSource(validation.context)
     source.traits.isOffline = true
     let conflicts = ManifestConflicts(in: files, namespace: namespace)
     source.traits.replacedObjects = conflicts.replacedObjects
     source.traits.conflicts = conflicts.titles.map { repository?.revealed($0) ?? $0 }
-    return source
+    return (source, errors)
   }
 
   /// Throws for empty input, which usually means that the tool which wrote it has failed.

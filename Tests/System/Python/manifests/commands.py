@@ -63,23 +63,7 @@ class Files(Case):
         for pattern in "*/a.yaml", "?*/a.yaml", "[a-z]*/a.yaml":
             assert self.validate("-R", "./in", "--exclude", pattern).startswith("1 valid"), pattern
 
-    def test_subfolders_that_were_not_read_are_a_gap(self):
-        self.write("in/a.yaml", [config_map("a")])
-        self.write("in/notes/mkdocs.yml", "site_name: shop\n")
-        assert "Subfolders" not in self.validate("in", "--fail-on-unchecked")
-
-        self.write("in/shop/deep/b.yaml", [config_map("B")])
-        assert "Subfolders that were not read (give -R, or leave them out with --exclude):\n    - in/shop/deep\n" in self.validate("in")
-        self.validate("in", "--fail-on-unchecked", code=1)
-        self.validate("in", "--fail-on-unchecked", "--exclude=shop")
-
-        # A kustomization reads its files wherever they are.
-        self.write("app/kustomization.yaml", "resources: [base/a.yaml]\npatches: [{path: patches/a.yaml}]\n")
-        self.write("app/base/a.yaml", [config_map("a")])
-        self.write("app/patches/a.yaml", [config_map("a", k="v")])
-        self.validate("app", "--fail-on-unchecked", env=os.environ | {"PATH": str(PEERS / "bin"), "KUBECONFIG": os.devnull})
-
-    def test_a_forgotten_recursive_flag_prunes_nothing(self):
+    def test_a_forgotten_recursive_flag_writes_nothing(self):
         member = Member(self, "--unsafe-no-fsync").start()
         for name in "a", "sub/b":
             item = config_map(name.split("/")[-1])
@@ -89,14 +73,17 @@ class Files(Case):
         for selection in "--selector=app=shop", "--applyset=shop":
             words = ["-f", self.folder / "in", selection, "--prune", f"--kubeconfig={member.kubeconfig}"]
             control("apply", "-R", *words)
-            assert "would delete 1 object while subfolders" in control("apply", *words, code=1)
+            assert "subfolders with manifests were not read" in control("apply", *words, code=1)
             assert "in/sub/b.yaml" in control("kube", "diff", *words, code=2)
             assert "Warning" not in control("apply", *words, "-f", self.folder / "in/sub")
             # A set never prunes what it has adopted, so the next round must create the object.
             member.must("DELETE", f"{MAPS}/b")
 
         control("apply", "-R", *words)
-        assert "not read without -R" in control("apply", "-f", self.folder / "in", f"--endpoints={member.endpoint}")
+        assert "nothing was written" in control("apply", "-f", self.folder / "in", f"--endpoints={member.endpoint}", code=1)
+        (self.folder / "in/linked").symlink_to(self.write("other/c.yaml", [config_map("c")]).parent)
+        assert "in/linked/c.yaml" in control("apply", "-R", *words, code=1)
+        (self.folder / "in/linked").unlink()
         assert "configmap/b pruned" in control("apply", *words, "--exclude=sub")
 
     def test_kustomization(self):

@@ -1,8 +1,10 @@
 """Random edits of a Flux repository: validate fails exactly if `flux build` or a real kube-apiserver does.
 
 Whether an edit is a mistake often depends on the Kustomization, so the test does not know it in advance.
+validate may also report an edit as unchecked, which the test counts. `EDITS` in the environment sets their number.
 """
 
+import json
 import os
 import random
 import shutil
@@ -10,20 +12,28 @@ import unittest
 from collections import Counter
 
 import yaml
-from harness import PEERS, PORTS, EnvtestFiles, named, run
+from harness import PEERS, PORTS, PROGRAMS, EnvtestFiles, named, run, until
 from repositories import Repository, flux
-from support import collection, config_map, manifest, text, workload
+from support import ORDERS, collection, config_map, manifest, text, workload
 
 KUBERNETES_VERSION = "1.34"
 APPLY = {"Content-Type": "application/apply-patch+yaml"}
+CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+# YAML 1.1 reads these as booleans, numbers or null, and YAML 1.2 only some of them.
+WORDS = ["yes", "no", "on", "off", "y", "N", "Off", "true", "False", "~", "null", "010", "0o10", "0x10", "1_000", "1e3", "1:30", "2001-01-01"]
 
 
 class App:
     """A valid folder, and the Kustomization that applies it."""
 
-    def __init__(self, rng):
+    def __init__(self, rng, number):
         self.rng = rng
+        self.group = f"case{number}.example.test"
         self.settings = {}
+        # The folders and the settings of further Kustomizations, by name.
+        self.others = {}
+        # Texts that stand in the files without quotes.
+        self.words = []
         if rng.random() < 0.4:
             self.settings["targetNamespace"] = "shop"
         if rng.random() < 0.6:
@@ -45,10 +55,34 @@ class App:
         if self.kustomization and self.rng.random() < 0.5:
             self.kustomization["resources"].append(name)
 
+    def add_listed(self, name, content):
+        self.files[name] = content
+        if self.kustomization:
+            self.kustomization["resources"].append(name)
+
     def contents(self):
         files = self.files | ({"kustomization.yaml": self.kustomization} if self.kustomization else {})
-        order = {"cluster/shop.yaml": [flux("shop", "./shop", **self.settings)]}
-        return order | {f"shop/{name}": content for name, content in files.items()}
+        contents = {}
+        for name, (own, settings) in (self.others | {"shop": (files, self.settings)}).items():
+            contents[f"cluster/{name}.yaml"] = [flux(name, f"./{name}", **settings)]
+            contents |= {f"{name}/{path}": self.with_words(content) for path, content in own.items()}
+        return contents
+
+    def with_words(self, content):
+        if not self.words or isinstance(content, str):
+            return content
+        written = yaml.dump_all(content) if isinstance(content, list) else yaml.dump(content)
+        for index, word in enumerate(self.words):
+            written = written.replace(f"WORD{index}", word)
+        return written
+
+    def word(self):
+        self.words.append(self.rng.choice(WORDS))
+        return f"WORD{len(self.words) - 1}"
+
+    def dependencies(self):
+        return {name: [entry["name"] for entry in settings.get("dependsOn", [])]
+                for name, (_, settings) in (self.others | {"shop": (None, self.settings)}).items()}
 
     # Edits
 
@@ -121,6 +155,55 @@ class App:
         operation = {"op": self.rng.choice(["add", "replace"]), "path": self.rng.choice(["/spec/replicas", "/spec/none/a"]), "value": 2}
         self.settings["patches"] = [{"target": {"kind": self.rng.choice(["Deployment", "Job"])}, "patch": yaml.dump([operation])}]
 
+    def edit_word_as_string(self):
+        holder = self.rng.choice([self.map["data"], self.map["metadata"].setdefault("annotations", {})])
+        holder["cache"] = self.word()
+
+    def edit_word_as_key(self):
+        self.map["data"][self.word()] = "a"
+
+    def edit_word_in_typed_field(self):
+        holder, field = self.rng.choice([
+            (self.container, "tty"), (self.deployment["spec"], "paused"), (self.deployment["spec"], "replicas"), (self.container, "workingDir")])
+        holder[field] = self.word()
+
+    def edit_word_in_kustomization(self):
+        self.kustomization = self.kustomization or {"resources": list(self.files)}
+        self.kustomization |= self.rng.choice([
+            {"images": [{"name": "web", "newTag": self.word()}]}, {"commonAnnotations": {"a": self.word()}}, {"namespaze": "shop"}])
+
+    def edit_file_name(self):
+        name = self.rng.choice([
+            "extra.yml", "extra.YAML", "extra.json", "extra.yaml.txt", "extra", ".extra.yaml", ".hidden/extra.yaml", "my extra.yaml",
+            "Chart.yaml", "templates/extra.yaml", "deep/kustomization.yaml", "deep/kustomization.yml", "deep/Kustomization",
+            "deep/Kustomization.yaml", "deep/kustomization.json"])
+        self.add_file(name, [config_map(self.rng.choice(["extra", "EXTRA"]), "shop")])
+
+    def edit_subfolder(self):
+        """Flux searches a plain folder, but takes a subfolder with a kustomization as a whole."""
+        self.kustomization = None
+        self.files["deep/good.yaml"] = [config_map("good", "shop")]
+        self.files[self.rng.choice(["deep/bad.yaml", "deep/er/bad.yml"])] = self.rng.choice([[config_map("BAD", "shop")], "replicas: 2\n"])
+        name = self.rng.choice(["kustomization.yaml", "kustomization.yml", "Kustomization", "kustomisation.yaml"])
+        self.files[f"deep/{name}"] = self.rng.choice([{"resources": ["good.yaml"]}, {"resources": ["good.yaml"], "namespaze": "a"}, {}])
+
+    def edit_order_of_crd(self):
+        crd = manifest("CustomResourceDefinition", f"orders.{self.group}", spec=ORDERS["spec"] | {"group": self.group})
+        self.add_listed("order.yaml", [manifest("Order", "a", "shop", apiVersion=f"{self.group}/v1")])
+        place = self.rng.choice(["together", "before", "unordered", "after", "long after"])
+        if place == "together":
+            self.add_listed("z-crd.yaml", [crd])
+            return
+
+        waits_for = {"after": "shop", "long after": "middle"}.get(place)
+        self.others["crds"] = ({"crd.yaml": [crd]}, {"dependsOn": [{"name": waits_for}]} if waits_for else {})
+        self.others["middle"] = ({"a.yaml": [config_map("middle", "shop")]}, {"dependsOn": [{"name": "shop"}]})
+        if place == "before":
+            self.settings["dependsOn"] = [{"name": "crds"}]
+
+    def edit_setting_of_another_release(self):
+        self.settings["patchesStrategicMerge"] = [manifest("Deployment", "web", "shop", spec={"replicas": self.rng.choice([2, "two"])})]
+
 
 EDITS = sorted(name for name in vars(App) if name.startswith("edit_"))
 
@@ -136,43 +219,73 @@ class Oracle(Repository):
         server.wait_until(lambda: self.admin.status("/readyz") == 200 and self.admin.status("/api/v1/namespaces/default") == 200, 0.5)
         self.admin.create("/api/v1/namespaces", named("shop"))
 
-    def failure(self):
-        """Returns the step at which Flux would fail, with its message. The flag turns on the default of kustomize-controller 1.9."""
+    def failure(self, app):
+        """Returns the step at which a Kustomization fails for good, with its message. Flux tries each again until none succeeds."""
+        waiting = app.dependencies()
+        while waiting:
+            failures = {name: self.reconcile(name) for name, needed in waiting.items() if not waiting.keys() & needed}
+            if all(step for step, _ in failures.values()):
+                return next(iter(failures.values()))
+            waiting = {name: needed for name, needed in waiting.items() if name not in failures or failures[name][0]}
+        return None, ""
+
+    def reconcile(self, name):
+        """Builds and applies one Kustomization. The flag turns on the default of kustomize-controller 1.9."""
         built = run(
-            PEERS / "flux/bin/flux", "build", "kustomization", "shop", "--dry-run", "--strict-substitute", f"--path={self.root}/shop",
-            f"--kustomization-file={self.root}/cluster/shop.yaml", f"--kubeconfig={os.devnull}")
+            PEERS / "flux/bin/flux", "build", "kustomization", name, "--dry-run", "--strict-substitute", f"--path={self.root}/{name}",
+            f"--kustomization-file={self.root}/cluster/{name}.yaml", f"--kubeconfig={os.devnull}")
         if built.returncode != 0:
             return "build", built.stderr
 
-        for item in filter(None, yaml.safe_load_all(built.stdout)):
-            resource = collection(item["kind"], item["metadata"].get("namespace"))
-            path = f"{resource}/{item['metadata']['name']}?dryRun=All&fieldManager=kustomize-controller&force=true"
-            status, response = self.admin.call("PATCH", path, yaml.dump(item), APPLY)
+        # The API server gets the text that Flux has built, because Python reads some words differently.
+        documents = [(yaml.safe_load(document), document) for document in built.stdout.split("\n---\n") if document.strip("-\n")]
+        for item, document in sorted(documents, key=lambda pair: pair[0]["kind"] != "CustomResourceDefinition"):
+            status, response = self.apply(item, document)
             if status >= 300:
                 return "apply", response
         return None, ""
+
+    def apply(self, item, document):
+        """Only CRDs are really written, because later objects need them."""
+        query = f"{item['metadata']['name']}?fieldManager=kustomize-controller&force=true"
+        if item["kind"] == "CustomResourceDefinition":
+            result = self.admin.call("PATCH", f"{CRDS}/{query}", document, APPLY)
+            until(lambda: self.admin.status(f"/apis/{item['spec']['group']}/v1/orders") == 200, "the CRD is served")
+            return result
+        resource = collection(item["kind"], item["metadata"].get("namespace"))
+        if item["kind"] == "Order":
+            resource = resource.replace("example.test/v1", item["apiVersion"])
+        return self.admin.call("PATCH", f"{resource}/{query}&dryRun=All", document, APPLY)
+
+    def verdict(self):
+        result = run(
+            PROGRAMS / "keelsonctl", "validate", "-R", self.root, "--skip=Kustomization", "--only-applied", "--strict-references", "-o", "json",
+            f"--kubernetes-version={KUBERNETES_VERSION}", environment={"PATH": str(PEERS / "bin"), "KUBECONFIG": os.devnull})
+        self.assertIn(result.returncode, [0, 1], result.stderr)
+        is_unchecked = any(group["cause"] == "unmodelled-setting" for group in json.loads(result.stdout)["unchecked"])
+        return "invalid" if result.returncode else "unchecked" if is_unchecked else "valid", result.stdout
 
     def test_random_edits(self):
         rng = random.Random(os.environ["SEED"])
         counts = Counter()
 
-        for number in range(len(EDITS) * int(os.environ["ROUNDS"]) // 3):
+        for number in range(int(os.environ.get("EDITS", len(EDITS) * int(os.environ["ROUNDS"]) // 4))):
             edit = EDITS[number % len(EDITS)]
-            app = App(rng)
+            app = App(rng, number)
             getattr(app, edit)()
             shutil.rmtree(self.root)
             (self.root / ".git").mkdir(parents=True)
             self.write(app.contents() | {"cluster/namespace.yaml": [manifest("Namespace", "shop")]})
 
-            step, message = self.failure()
-            counts[step] += 1
+            step, message = self.failure(app)
+            verdict, report = self.verdict()
+            counts[step, verdict] += 1
             with self.subTest(edit, message=message, files=app.contents()):
-                self.command(
-                    "validate", "-R", ".", "--skip=Kustomization", "--only-applied", "--strict-references",
-                    f"--kubernetes-version={KUBERNETES_VERSION}", code=1 if step else 0)
+                is_unmodelled = "patchesStrategicMerge" in app.settings
+                self.assertEqual(verdict, "unchecked" if is_unmodelled else "invalid" if step else "valid", report)
 
         print(dict(counts))
-        self.assertCountEqual(counts, ["build", "apply", None])
+        self.assertEqual({step for step, _ in counts}, {"build", "apply", None})
 
 
 if __name__ == "__main__":

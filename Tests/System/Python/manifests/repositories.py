@@ -1,4 +1,7 @@
-"""validate and check-access on Flux and Argo CD repositories: docs/manifests/check-in-ci.md."""
+"""What validate and check-access need a process for: flags, kustomize, servers and reports.
+
+ManifestRepositoriesTests has the rules for reading a repository, in memory.
+"""
 
 import json
 import os
@@ -9,9 +12,10 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import yaml
 from harness import PEERS, Case, Member, must_run
-from support import ORDERS, binding, config_map, control, manifest, orders_with, text
+from support import ORDERS, binding, config_map, control, manifest, text
 
 ADMISSION = {"apiVersion": "admissionregistration.k8s.io/v1"}
+ALL = ["-R", "."]
 ORDER_SCHEMA = {"type": "object", "properties": {"spec": {
     "type": "object", "additionalProperties": False, "required": ["most"],
     "x-kubernetes-validations": [
@@ -53,6 +57,15 @@ def policy(expression, parameters=None):
             manifest("ValidatingAdmissionPolicyBinding", "p", spec=bound) | ADMISSION]
 
 
+def bootstrap(*objects):
+    """Returns the files of a cluster as `flux bootstrap` leaves them."""
+    return {"cluster/sync.yaml": [flux("flux-system", "./cluster")], "cluster/apps.yaml": list(objects)}
+
+
+def release(name, **spec):
+    return manifest("HelmRelease", name, "default", apiVersion="helm.toolkit.fluxcd.io/v2", spec=spec)
+
+
 class Repository(Case):
     def setUp(self):
         super().setUp()
@@ -80,9 +93,6 @@ class Repository(Case):
         for file, message in errors:
             self.assertIn(expected[file], message)
         return report
-
-    def rendered(self, *words):
-        return {item["metadata"]["name"]: item for item in yaml.safe_load_all(self.command("validate", "-R", ".", "--render", *words))}
 
     def access(self, code):
         return json.loads(self.command("kube", "check-access", "-R", "-f", ".", "-o", "json", code=code))
@@ -117,174 +127,37 @@ class Repository(Case):
 
 
 class Reading(Repository):
-    def test_hidden_files_that_flux_applies(self):
-        invalid = [config_map("NOT_A_NAME")]
-        self.write({"cluster/app.yaml": [flux("app", "./app")], "app/.extra/map.yaml": invalid, "app/.github/map.yaml": invalid})
-        self.assert_errors(["-R", "."], {"app/.extra/map.yaml": "NOT_A_NAME"})
-        self.write({".sourceignore": "# Only the app.\r\n/*\r\n!/app/\r\n", "app/.sourceignore": ".ext*/**/*.yaml\nmap.yaml/\n*/*/**\n"})
-        self.assert_errors(["-R", "."], {"app/.github/map.yaml": "NOT_A_NAME"})
+    def test_unread_input_fails_every_command(self):
+        url, requests = self.serve({})
+        self.write({"app/a.yaml": [config_map("a")], "app/team/b.yaml": [config_map("b")],
+                    "remote/kustomization.yaml": {"resources": ["a.yaml", f"{url}/base.yaml"]}, "remote/a.yaml": [config_map("a")]})
+        for folder, cause, pattern in ("app", "subfolder", "team"), ("remote", "remote-base", url):
+            self.assertIn(f"--allow-unchecked {cause}", self.command("validate", "-f", folder, code=1))
+            self.command("validate", "-f", folder, "--render", code=1)
+            self.assertIn("incomplete", self.command("kube", "check-access", "-f", folder, code=2))
+            for words in ["validate"], ["kube", "check-access"]:
+                for flag in f"--exclude={pattern}", f"--allow-unchecked={cause}":
+                    self.command(*words, "-f", folder, flag)
+        self.assertEqual(requests, [])
+        self.assertIn("unrendered-chart", self.command("validate", "-f", "app", "--allow-unchecked=charts", code=2))
 
-    def test_flux_edits_the_kustomization(self):
-        patch = {"target": {"kind": "Pod"}, "patch": json.dumps([{"op": "add", "path": "/spec/hostname", "value": "patched"}])}
-        self.write({
-            "cluster/all.yaml": [flux("flux-system", "./cluster"), flux(
-                "shop", "./shop", targetNamespace="shop", namePrefix="new-", components=["../extra"], patches=[patch],
-                images=[{"name": "shop", "newTag": "2"}], commonMetadata={"labels": {"team": "a"}})],
-            "shop/kustomization.yaml": {"resources": ["pod.yaml"], "namePrefix": "old-"},
-            "shop/pod.yaml": [pod("a")],
-            "extra/kustomization.yaml": {
-                "kind": "Component",
-                "configMapGenerator": [{"name": "b", "files": ["../texts/key"], "options": {"disableNameSuffixHash": True}}]},
-            "texts/key": "value"})
-        objects = self.rendered()
-        self.assertEqual(objects["new-a"]["metadata"], {"name": "new-a", "namespace": "shop", "labels": {"team": "a"}})
-        self.assertEqual(objects["new-a"]["spec"], pod("a", image="shop:2", hostname="patched")["spec"])
-        self.assertEqual(objects["new-b"]["data"], {"key": "value"})
+    def test_each_flag_reaches_the_reader(self):
+        self.write(bootstrap(flux("shop", "shop", postBuild={"substitute": {"A": "a"}})) | {
+            "shop/a.yaml": [config_map("a", k="${B}")], "examples/a.yaml": [config_map("B")],
+            "argo/a.yaml": [application("mail", "mail")], "mail/kustomization.yaml": {"resources": ["../common/a.yaml"]},
+            "common/a.yaml": [config_map("c")], "new.yaml": [manifest("Order", "a", spec={"courier": {}})],
+            "../schemas/order_v1.json": ORDER_SCHEMA})
+        self.assert_errors(ALL, {"shop/a.yaml": "B is not defined", "examples/a.yaml": "metadata.name", "mail/kustomization.yaml": "outside"})
+        for flag in "--var=B=b", "--allow-undefined-variables":
+            self.report(*ALL, flag, "--only-applied", "--load-restrictor=LoadRestrictionsNone")
+        self.assert_errors(["new.yaml", "--schema-location=../schemas"], {"new.yaml": "courier"})
+        self.report("new.yaml", "--schema-location=../schemas", "--allow-unchecked=unlisted-field")
+        self.assertIn("between 1.30 and 1.37", self.command("validate", ".", "--kubernetes-version=1.29", code=2))
 
-    def test_substitution(self):
-        # The results are those of `flux envsubst`.
-        cases = {
-            "$A $${A} $$${A}": "$A ${A} $ab.C.d", "${UNSET:=${A}x} ${UNSET:-d} ${A:+d}": "ab.C.dx d ab.C.d",
-            "${#A}": 6, "${A^} ${A^^} ${A,,}": "Ab.C.d AB.C.D ab.c.d", "${A:1} ${A:1:2}": "b.C.d b.",
-            "${A#*.} ${A##*.} ${A%.*} ${A%%.*}": "C.d d ab.C ab", "${A/./-} ${A//./-} ${A/#a/-} ${A/%d/-}": "ab-C.d ab-C-d -b.C.d ab.C.-",
-            "${B} ${C} ${GIVEN}": "map secret flag"}
-        sources = [{"kind": kind, "name": "values"} for kind in ("ConfigMap", "Secret")]
-        disabled = {"name": "b", "namespace": "default", "labels": {"kustomize.toolkit.fluxcd.io/substitute": "disabled"}}
-        self.write({
-            "cluster/all.yaml": [flux("shop", "shop", postBuild={"substitute": {"A": "ab.C.d"}, "substituteFrom": sources}),
-                                 flux("v", "v")],
-            "v/all.yaml": [config_map("values", "flux-system", A="map", B="map", C="map"),
-                           manifest("Secret", "values", "flux-system", data={"C": "c2VjcmV0"})],
-            "shop/all.yaml": [manifest("Order", "a", spec=list(cases)), config_map("b", k="${A}") | {"metadata": disabled}]})
-        objects = self.rendered("--var", "GIVEN=flag", "--var", "B=flag")
-        self.assertEqual(objects["a"]["spec"], list(cases.values()))
-        self.assertEqual(objects["b"]["data"], {"k": "${A}"})
-        self.write({"shop/script.yaml": [config_map("c", k="${A[0]}")], "shop/deep.yaml": [config_map("d", k="${A:=" * 10_000)]})
-        self.assert_errors(["-R", ".", "--var=GIVEN=flag"], {"shop/script.yaml": "${A[0]}", "shop/deep.yaml": "no valid variable"})
-
-    def test_an_unknown_value_hides_no_other_error(self):
-        unknown = {"activeDeadlineSeconds": "${N}", "dnsPolicy": "${DNS}", "tolerations": "${LIST}"}
-        mounting = {"containers": [{"name": "c", "image": "shop", "volumeMounts": [{"name": "v", "mountPath": "/v"}]}],
-                    "volumes": [{"name": "v", "nfs": {"server": "a", "path": "${LINK}"}}]}
-        template = {"metadata": {"labels": {"app": "shop", "version": "${N}"}}, "spec": mounting}
-
-        def deployment(app):
-            spec = {"replicas": "${N}", "selector": {"matchLabels": {"app": app}}, "template": template}
-            return manifest("Deployment", app, "default", apiVersion="apps/v1", spec=spec)
-
-        login = manifest("Secret", "a", "default", type="kubernetes.io/dockerconfigjson", stringData={".dockerconfigjson": "${LIST}"})
-        order = {"link": "${LINK}", "mode": "${MODE}"}
-        self.write({
-            "../schemas/example.test/order_v1.json": ORDER_SCHEMA,
-            "cluster/all.yaml": [flux("shop", "shop", postBuild={"substituteFrom": [{"kind": "Secret", "name": "absent"}]}),
-                                 namespace("safe", "baseline"), *policy("object.spec.containers.all(c, c.image == 'shop')")],
-            "shop/good.yaml": [pod("${NAME}", "default", **unknown), manifest("Order", "a", spec=order | {"size": 9, "most": "${N}"})],
-            "shop/related.yaml": [deployment("${NAME}"), login], "shop/selector.yaml": [deployment("other")],
-            "shop/undecided.yaml": [pod("a", "default", image="${IMAGE}")],
-            "shop/rule.yaml": [pod("b", "default", restartPolicy="Sometimes", **unknown)],
-            "shop/policy.yaml": [pod("c", "default", image="other", **unknown)],
-            "shop/security.yaml": [pod("${NAME}", "safe", hostPID=True, **unknown)],
-            "shop/cel.yaml": [manifest("Order", "b", spec=order | {"size": 9})]})
-        report = self.assert_errors(["-R", ".", "--schema-location=../schemas"], {
-            "shop/rule.yaml": "Sometimes", "shop/policy.yaml": "denied", "shop/security.yaml": "pod/${NAME}",
-            "shop/cel.yaml": "too large", "shop/selector.yaml": "app=other"})
-        self.assertEqual(report["unknownVariables"], ["DNS", "IMAGE", "LINK", "LIST", "MODE", "N", "NAME"])
-        self.assertEqual([group["count"] for group in report["unchecked"] if group["cause"] == "unknown-value"], [1])
-
-    def test_rules_stay_in_their_cluster(self):
-        limit = manifest("LimitRange", "a", "small", spec={"limits": [{"type": "Pod", "max": {"cpu": "1"}}]})
-        self.write({
-            "clusters/one/all.yaml": [flux("apps", "apps"), flux("rules", "rules")],
-            "clusters/two/all.yaml": [flux("apps", "apps")],
-            "rules/kustomization.yaml": {"resources": ["all.yaml"]},
-            "rules/all.yaml": [ORDERS, limit, namespace("safe", "baseline"), *policy("object.metadata.name != 'denied'")],
-            "apps/policy.yaml": [pod("denied", "default")], "apps/security.yaml": [pod("a", "safe", hostPID=True)],
-            "apps/limit.yaml": [pod("a", "small")], "apps/order.yaml": [manifest("Order", "a", "default")]})
-        denied = ["apps/policy.yaml", "apps/security.yaml", "apps/limit.yaml"]
-        report = self.assert_errors(["-R", "."], dict.fromkeys(denied, "clusters/one"))
-        self.assertIn(("example.test/v1/Order", 1), [(group["subject"], group["count"]) for group in report["unchecked"]])
-        self.assert_errors(["apps/policy.yaml"], {"apps/policy.yaml": "denied"})
-        self.report("-R", ".", "--exclude=apps")
-
-    def test_only_kustomize_turns_annotations_into_strings(self):
-        numbered = config_map("a") | {"metadata": {"name": "a", "annotations": {"port": 80}}}
-        self.write({"cluster/all.yaml": [flux("shop", "shop")], "shop/a.yaml": [numbered]})
-        self.assertEqual(self.rendered()["a"]["metadata"]["annotations"], {"port": "80"})
-        self.write({"cluster/all.yaml": [application("shop", "shop")]})
-        self.assert_errors(["-R", "."], {"shop/a.yaml": "must hold strings"})
-
-    def test_argo_cd(self):
-        self.write({
-            "root.yaml": [application("root", "apps")],
-            "apps/all.yaml": [
-                namespace("safe", "baseline"), application("safe", "shop", directory={"recurse": True, "exclude": "{old,older}/*"}),
-                application("foreign", "shop", repoURL="https://example.test/team/other"),
-                application("far", "far", server="https://far.example.test")],
-            "shop/below/pod.yaml": [pod("a", hostPID=True)], "shop/old/pod.yaml": [pod("b", hostPID=True)],
-            "far/pod.yaml": [pod("c", "safe", hostPID=True)]})
-        report = self.assert_errors(["-R", "."], {"shop/below/pod.yaml": "hostPID"})
-        self.assertEqual([group["cause"] for group in report["unchecked"]], ["missing-schema", "other-source"])
-
-    def test_edits_of_argo_cd(self):
-        labels = {"app": "shop"}
-        spec = {"selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod("a")["spec"]}}
-        self.write({
-            "root.yaml": [application("root", "shop", kustomize={
-                "replicas": [{"name": "a", "count": 3}, {"name": "b", "count": "4"}],
-                "commonLabels": {"team": "a"}, "labelWithoutSelector": True})],
-            "shop/kustomization.yaml": {"resources": ["all.yaml"], "replicas": [{"name": "a", "count": 2}]},
-            "shop/all.yaml": [manifest("Deployment", name, apiVersion="apps/v1", spec=spec) for name in "ab"]})
-        objects = self.rendered()
-        self.assertEqual([objects[name]["spec"]["replicas"] for name in "ab"], [3, 4])
-        self.assertEqual((objects["a"]["metadata"]["labels"], objects["a"]["spec"]["selector"]), ({"team": "a"}, spec["selector"]))
-
-    def test_a_kustomization_that_is_switched_off_gets_the_patches_of_its_neighbours(self):
-        patch = {"target": {"kind": "Kustomization"}, "patch": json.dumps([{"op": "add", "path": "/spec/prune", "value": True}])}
-        self.write({
-            "cluster/all.yaml": [flux("apps", "apps", patches=[patch])], "apps/kustomization.yaml": {"resources": ["used.yaml"]},
-            "apps/used.yaml": [flux("used", "shop")], "apps/unused.yaml": [flux("unused", "shop")], "shop/a.yaml": [pod("a")]})
-        self.assertIs(self.rendered()["unused"]["spec"]["prune"], True)
-
-    def test_named_files(self):
-        self.write({
-            "base/kustomization.yaml": {"resources": ["pod.yaml"]}, "base/pod.yaml": [pod("a")],
-            "production/kustomization.yaml": {"resources": ["../base"], "patches": [{"path": "patch.yaml"}]},
-            "production/patch.yaml": [manifest("Pod", "a", spec={"hostname": "b"})],
-            "chart/Chart.yaml": "apiVersion: v2\nname: chart\n", "chart/values.yaml": "kind: big\n",
-            "skaffold.yaml": [manifest("Config", "a", apiVersion="skaffold/v3")],
-            "unrelated.yaml": [config_map("A")], "crd.yaml": [ORDERS], "order.yaml": [manifest("Order", "a")]})
-        self.assertEqual(self.command("validate", "production/patch.yaml", "order.yaml"), "2 valid, 0 invalid, 0 skipped\n")
-        self.command("validate", "chart/Chart.yaml", "chart/values.yaml", "skaffold.yaml", "--fail-on-unchecked")
-        self.write({"production/patch.yaml": [manifest("Pod", "a", spec={"hostname": "B"})]})
-        (self.root / ".git").rmdir()
-        self.assert_errors(["production/patch.yaml"], {"production/patch.yaml": "hostname"})
-
-    def test_a_broken_manifest_is_no_file_of_another_tool(self):
-        self.write({
-            "tab.yaml": "apiversion: v1\nkind: Pod\nmetadata:\n\tname: a\n", "list.yaml": f"- {json.dumps(pod('a'))}\n",
-            "case.yaml": "ApiVersion: v1\nKind: Pod\nMetadata: {name: a}\n", "blank.yaml": "\n",
-            "group.yaml": [flux("a", "a") | {"apiVersion": "kustomize.config.k8s.io/v1beta1"}],
-            "chart/Chart.yaml": "name: chart\n", "chart/templates/plain.yaml": [config_map("A")]})
-        for name in "tab.yaml", "list.yaml", "case.yaml", "group.yaml", "chart/templates/plain.yaml":
-            self.command("validate", name, code=1)
+    def test_empty_input_and_a_missing_kustomize(self):
+        self.write({"blank.yaml": "\n", "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a")]})
         self.assertIn("hold no objects", self.command("validate", "-f", "blank.yaml", code=2))
-
-    def test_a_patch_that_erases_the_origin_hides_no_object(self):
-        operation = {"op": "add", "path": "/metadata/annotations", "value": {"a": "b"}}
-        patch = {"target": {"kind": "ConfigMap"}, "patch": json.dumps([operation])}
-        self.write({"kustomization.yaml": {"resources": ["a.yaml"], "patches": [patch]}, "a.yaml": [config_map("A")]})
-        self.assertIn("metadata.name", self.command("validate", "a.yaml", code=1))
-
-    def test_named_files_are_checked_together(self):
-        self.write({"safe.yaml": [namespace("safe", "baseline")], "shop/kustomization.yaml": {"resources": ["pod.yaml"]},
-                    "shop/pod.yaml": [pod("a", "safe", hostPID=True)]})
-        names = ["safe.yaml", "shop/pod.yaml"]
-        self.assert_errors(names, {"shop/pod.yaml": "hostPID"})
-        output = control("validate", *names, code=1, cwd=self.root, env=os.environ | {"PATH": str(self.root)})
-        self.assertIn("needs kustomize", output)
-        self.write({"cluster/all.yaml": [flux("shop", "shop")]})
-        self.assertIn("checked apart", self.command("validate", *names))
-        self.assert_errors(["--with", *names], {"shop/pod.yaml": "hostPID"})
+        self.assertIn("needs kustomize or kubectl", control("validate", "shop", code=2, cwd=self.root, env={"PATH": str(self.folder)}))
 
     def test_k_takes_the_folders_that_kustomize_takes(self):
         self.write({"../base/kustomization.yaml": {"resources": ["a.yaml"]}, "../base/a.yaml": [config_map("a")],
@@ -293,28 +166,6 @@ class Reading(Repository):
         self.assert_errors(["."], {"kustomization.yaml": "outside the repository"})
         self.write({"../base/kustomization.yml": {"resources": []}})
         self.assertIn("more than one", self.command("validate", "-k", ".", code=2))
-
-    def test_a_malformed_variable_shows_no_secret(self):
-        self.write({"cluster/all.yaml": [flux("shop", "shop", postBuild={"substitute": {"A": "a"}})],
-                    "shop/a.yaml": [manifest("Secret", "a", stringData={"k": "${swordfish!"})]})
-        self.assertNotIn("swordfish", str(self.assert_errors(["-R", "."], {"shop/a.yaml": "malformed"})))
-
-    def test_cycles_and_paths(self):
-        self.write({
-            "../outside/a.yaml": [config_map("a")], ".git/config": "secret",
-            "cluster/a.yaml": [flux("a", "a")], "a/b.yaml": [flux("b", "b")], "b/a.yaml": [flux("a", "a")],
-            "cluster/out.yaml": [flux("out", "../outside")], "cluster/typo.yaml": [flux("typo", "missing")],
-            "one/kustomization.yaml": {"resources": ["../two"]}, "two/kustomization.yaml": {"resources": ["../one"]},
-            "up/kustomization.yaml": {"Resources": ["../../outside/a.yaml"]},
-            "git/kustomization.yaml": {"configMapGenerator": [{"name": "a", "files": ["k=../.git/config"]}]},
-            "inline/kustomization.yaml": {"transformers": [
-                json.dumps(manifest("PatchTransformer", "a", apiVersion="builtin", path=f"{self.folder}/outside/a.yaml"))]}})
-        (self.root / "link.yaml").symlink_to("../outside/a.yaml")
-        self.assert_errors(["-R", "."], {
-            "two/kustomization.yaml": "cycle", "cluster/typo.yaml": "no folder",
-            "cluster/out.yaml": "leads out", "link.yaml": "leads out",
-            **{f"{name}/kustomization.yaml": "outside the repository" for name in ("up", "git", "inline")}})
-        self.assertIn("outside the repository", self.command("validate", "-k", "up", code=2))
 
     def test_nothing_is_fetched_or_run(self):
         url, requests = self.serve({"/a.yaml": (200, text([config_map("remote")]))})
@@ -343,15 +194,30 @@ class Reading(Repository):
             with self.subTest(folder):
                 self.assertIn(remedy, self.command("validate", "-R", "-f", folder, code=2))
 
-    def test_a_part_that_is_left_out_excuses_only_its_patches(self):
-        chart = {"helmCharts": [{"name": "shop"}], "resources": ["../own.yaml"]}
-        self.write({"own.yaml": [config_map("own")], "typo/kustomization.yaml": chart | {"namespaze": "a"},
-                    "patched/kustomization.yaml": chart | {"patches": [{"patch": text([pod("of-the-chart")])}]}})
-        self.assertEqual(self.assert_errors(["-R", "."], {"typo/kustomization.yaml": "namespaze"})["summary"]["valid"], 1)
+    def test_keelsons_own_kinds(self):
+        schedule = manifest("CompactionPolicy", "a", apiVersion="keelson.dev/v1", spec={"nope": 1})
+        self.write({"a.yaml": [schedule]})
+        self.assertIn('"nope"', self.command("validate", "a.yaml", code=1))
 
-    def test_an_application_of_another_repository_makes_no_cluster(self):
-        self.write({"rules/all.yaml": policy("false"), "apps/a.yaml": [application("a", "elsewhere")], "apps/pod.yaml": [pod("a")]})
-        self.assert_errors(["-R", "."], {"apps/pod.yaml": "denied"})
+
+class Access(Repository):
+    def test_a_broken_path_does_not_end_the_review(self):
+        admin = binding("ann", "kube-system", "admin", "ann", "ClusterRole")
+        self.write(bootstrap(flux("shop", "shop"), flux("users", "users")) | {"users/a.yaml": [admin], "shop/a.yaml": [config_map("a")]})
+        complete = self.access(1)["items"]
+        for files in ({"shop/a.yaml": [binding("a", "default", "view", "ann", "Nope")]}, {"shop/a.yaml": "kind: [\napiVersion: v1"},
+                      {"shop/kustomization.yaml": {"resources": ["gone.yaml"]}}, bootstrap(flux("shop", "shpo"), flux("users", "users"))):
+            self.write(files)
+            report = self.access(2)
+            self.assertEqual([item["check"] for item in report["items"]], [item["check"] for item in complete])
+            self.assertTrue(report["incomplete"])
+            self.assertRegex(str(report["unseen"]), r"(shop/\w+|cluster/apps)\.yaml:")
+
+    def test_files_that_no_cluster_applies_fail_nothing(self):
+        self.write(bootstrap(flux("shop", "shop")) | {
+            "shop/a.yaml": [config_map("a")], "examples/a.yaml": [binding("a", "default", "view", "ann", "Nope")],
+            "old/kustomization.yaml": {"resources": ["gone.yaml"]}})
+        self.assertRegex(self.command("kube", "check-access", "-R", "-f", "."), "Not seen: the invalid parts of .*examples/a.yaml")
 
     def test_check_access(self):
         role = manifest("Role", "deployer", "shop", rules=[{"apiGroups": [""], "resources": ["pods"], "verbs": ["create"]}])
@@ -390,324 +256,49 @@ class Reading(Repository):
         self.assertIn("SOPS", report)
         self.assertIn("paths between", report)
 
-    def test_two_sources_with_one_path_both_count(self):
-        both = application("shop", "shop")
-        source = both["spec"].pop("source")
-        both["spec"]["sources"] = [source | {"directory": {"include": name}} for name in ("a.yaml", "b.yaml")]
-        self.write({"cluster/app.yaml": [both], "shop/a.yaml": [namespace("shop", "restricted")], "shop/b.yaml": [pod("a")]})
-        self.assert_errors(["-R", "."], {"shop/b.yaml": "PodSecurity"})
 
-    def test_rules_that_cannot_be_read_are_reported(self):
-        self.write({"cluster/all.yaml": [flux("rules", "rules"), flux("apps", "apps")], "apps/pod.yaml": [pod("a", "default")],
-                    "rules/all.yaml": policy("false"), "rules/kustomization.yaml": {"resources": ["all.yaml", "gone.yaml"]}})
-        self.assertIn("gone.yaml", str(self.report("-R", "apps")["warnings"]))
-        self.command("validate", "-R", "apps", "--fail-on-unchecked", code=1)
+class Results(Repository):
+    def sarif(self, *words, code):
+        [run] = json.loads(self.command(*words, "-R", "-f", ".", "-o", "sarif", code=code))["runs"]
+        places = [(result["ruleId"], result["locations"][0]["physicalLocation"]) for result in run["results"]]
+        return [(rule, place["artifactLocation"]["uri"], place["region"]["startLine"]) for rule, place in places]
 
-    def test_a_checkout_that_cannot_be_searched_is_reported(self):
-        self.write({"pod.yaml": [pod("a")], "d/" * 70 + "file": ""})
-        self.assertIn("nested deeper", str(self.report("pod.yaml")["warnings"]))
+    def test_charts_are_counted(self):
+        self.write(bootstrap(flux("shop", "shop")) | {
+            "shop/a.yaml": [release("a"), release("b"), binding("ann", "default", "of-a-chart", "ann")]})
+        self.assertEqual(self.report(*ALL)["summary"]["unrenderedCharts"], 2)
+        self.assertIn("2 Helm charts were not rendered", self.command("validate", *ALL, "--ignore-missing-schemas"))
 
-    def write_unconnected_applications(self):
-        """Returns the errors that they have as one cluster."""
-        limits = manifest("LimitRange", "small", "small", spec={"limits": [{"type": "Pod", "max": {"cpu": "1"}}]})
-        self.write({
-            "one/app.yaml": [application("base", "base")], "two/app.yaml": [application("shop", "shop")],
-            "base/all.yaml": [limits, namespace("safe", "baseline"), *policy("object.metadata.name != 'denied'")],
-            "shop/policy.yaml": [pod("denied")], "shop/limit.yaml": [pod("a", "small")],
-            "shop/security.yaml": [pod("a", "safe", hostPID=True)]})
-        return {"shop/policy.yaml": "denied", "shop/limit.yaml": "maximum cpu", "shop/security.yaml": "PodSecurity"}
+        [finding] = self.access(1)["items"]
+        self.assertEqual((finding["check"], finding["charts"]), ("missing-role", ["HelmRelease default/a", "HelmRelease default/b"]))
 
-    def test_applications_with_one_destination_share_their_rules(self):
-        errors = self.write_unconnected_applications()
-        self.assert_errors(["-R", "."], errors)
-        self.assert_errors(["shop/limit.yaml"], {"shop/limit.yaml": "maximum cpu"})
-        self.report("-R", ".", "--exclude=one")
-        self.write({"one/app.yaml": [application("base", "base", server="https://far.example.test")]})
-        self.report("-R", ".")
-        self.write({"two/app.yaml": [application("shop", "shop", server="https://far.example.test")]})
-        self.assert_errors(["-R", "."], errors)
+    def test_each_result_has_its_file_and_line(self):
+        role = manifest("ClusterRole", "all", rules=[{"apiGroups": ["*"], "resources": ["*"], "verbs": ["*"]}])
+        quota = manifest("ResourceQuota", "pods", "default", spec={"hard": {"pods": "1"}})
+        self.write(bootstrap(flux("shop", "shop")) | {
+            "shop/kustomization.yaml": {"resources": ["a.yaml", "b.yaml"]},
+            "shop/a.yaml": [quota, role], "shop/b.yaml": [config_map("a"), config_map("b"), binding("ann", "default", "absent", "ann")],
+            "../accepted.yaml": "accepted:\n- {check: wildcard, subject: ClusterRole all, reason: Intended.}\n"})
+        self.assertEqual(self.sarif("validate", "--skip=Kustomization", code=0), [("manifest", "shop/a.yaml", 2)])
+        self.assertCountEqual(
+            self.sarif("kube", "check-access", code=1), [("wildcard", "shop/a.yaml", 4), ("missing-role", "shop/b.yaml", 6)])
+        self.assertEqual(self.sarif("kube", "check-access", "--accepted=../accepted.yaml", code=1), [("missing-role", "shop/b.yaml", 6)])
 
-    def test_applications_that_overlap_stay_apart(self):
-        errors = self.write_unconnected_applications()
-        self.write({"copy/pod.yaml": [pod("denied", "shop")], "other/pod.yaml": [pod("other")]})
-        for name, path in ("shop", "other"), ("staging", "shop"), ("staging", "copy"):
-            self.write({"three/app.yaml": [application(name, path)]})
-            warnings = str(self.report("-R", ".")["warnings"])
-            self.assertIn("LimitRanges were not applied", warnings)
-            self.assertIn("namespace safe", warnings)
-        self.report("shop/policy.yaml")
-        self.assert_errors(["-R", ".", "--with", "base"], errors | {"copy/pod.yaml": "denied"})
+    def test_an_error_in_piped_input_names_its_object_and_template(self):
+        rendered = f"---\n# Source: shop/templates/pod.yaml\n{json.dumps(pod('a', 'shop', dnsPolicy='Nope'))}\n"
+        errors = control("validate", "-f", "-", stdin=rendered + text([config_map("B")]), code=1).splitlines()
+        self.assertIn("(in Pod shop/a, from shop/templates/pod.yaml)", errors[0])
+        self.assertIn("(in ConfigMap default/B)", errors[1])
 
-
-class Following(Repository):
-    def test_a_bootstrap_is_followed_as_it_is_rendered(self):
-        def patch(path, **spec):
-            patches = [{"patch": json.dumps(flux("flux-system", path, **spec))}]
-            self.write({"cluster/flux-system/kustomization.yaml": {"resources": ["sync.yaml"], "patches": patches}})
-
-        self.write({"cluster/flux-system/sync.yaml": [flux("flux-system", "cluster")],
-                    "cluster/a.yaml": [pod("a", "default", dnsPolicy="${P}")]})
-        patch("cluster", postBuild={"substitute": {"P": "Nope"}})
-        for words in ["-R", "."], ["cluster/flux-system/kustomization.yaml"]:
-            self.assert_errors(words, {"cluster/a.yaml": "Nope"})
-        self.write({"moved/b.yaml": [pod("b", "default", dnsPolicy="${P}")]})
-        patch("moved", postBuild={"substitute": {"P": "Nope"}})
-        self.assert_errors(["-R", "."], {"moved/b.yaml": "Nope"})
-
-    def test_an_application_that_manages_itself_patches_the_others(self):
-        patch = {"patch": json.dumps(application("shop", "shop", kustomize={"namePrefix": "new-"}))}
-        self.write({"apps/all.yaml": [application("shop", "shop"), application("root", "apps", kustomize={"patches": [patch]})],
-                    "apps/kustomization.yaml": {"resources": ["all.yaml"]},
-                    "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a")]})
-        self.assertCountEqual(self.rendered(), ["root", "shop", "new-a"])
-
-    def test_an_order_that_keeps_changing_is_reported(self):
-        self.write({"cluster/all.yaml": [flux("flux-system", "cluster", postBuild={"substitute": {"A": "x${A}"}})]})
-        self.assertIn("further changes", str(self.report("-R", ".")["unchecked"]))
-
-    def test_variables_stay_in_their_cluster(self):
-        remote = {"kubeConfig": {"secretRef": {"name": "far"}}, "postBuild": {"substituteFrom": [{"kind": "ConfigMap", "name": "v"}]}}
-        self.write({"cluster/all.yaml": [config_map("v", "flux-system", P="hub"), flux("far", "far", **remote)],
-                    "far/all.yaml": [config_map("v", "flux-system", P="far"), config_map("a", k="${P}")]})
-        self.assertEqual(self.rendered()["a"]["data"], {"k": "hub"})
-
-    def test_variables_are_substituted_before_they_are_used(self):
-        orders = [flux("shop", "shop", postBuild={"substituteFrom": [{"kind": "ConfigMap", "name": "v"}]}),
-                  flux("v", "v", postBuild={"substitute": {"Q": "Nope"}})]
-        self.write({"v/v.yaml": [config_map("v", "flux-system", P="${Q}")], "shop/a.yaml": [pod("a", "default", dnsPolicy="${P}")]})
-        for listed in orders, orders[::-1]:
-            self.write({"cluster/all.yaml": listed})
-            for words in ["-R", "."], ["v/v.yaml"]:
-                self.assert_errors(words, {"shop/a.yaml": "Nope"})
-
-    def test_a_mistyped_path_is_no_other_source(self):
-        (self.root / "submodule").mkdir()
-        self.write({
-            "flux/typo.yaml": [flux("a", "shpo")], "flux/others.yaml": [flux("b", "shpo", "other"), flux("c", "submodule/shop")],
-            "one/typo.yaml": [application("a", "shpo", targetRevision="HEAD")],
-            "one/old.yaml": [application("b", "gone", targetRevision="v1")],
-            "two/app.yaml": [application("shop", "shop")], "shop/a.yaml": [pod("a")],
-            "example/cluster/all.yaml": [flux("a", "apps")], "example/apps/a.yaml": [pod("a")]})
-        self.assert_errors(["-R", "."], {"flux/typo.yaml": "no folder", "one/typo.yaml": "no folder"})
-
-    def test_a_namespace_that_argo_cd_labels(self):
-        app = application("shop", "shop")
-        labels = namespace("shop", "baseline")["metadata"]["labels"]
-        app["spec"]["syncPolicy"] = {"syncOptions": ["CreateNamespace=true"], "managedNamespaceMetadata": {"labels": labels}}
-        self.write({"cluster/app.yaml": [app], "shop/a.yaml": [pod("a", hostPID=True)]})
-        self.assert_errors(["shop/a.yaml"], {"shop/a.yaml": "hostPID"})
-        self.write({"shop/namespace.yaml": [namespace("shop", "privileged")]})
-        self.assertIn("managedNamespaceMetadata", str(self.report("-R", ".")["unchecked"]))
-
-    def test_an_object_that_is_also_applied_by_hand(self):
-        patches = [{"patch": json.dumps(pod("a", "shop", dnsPolicy="Nope"))}]
-        self.write({"cluster/kustomization.yaml": {"resources": ["all.yaml", "../shop"], "patches": patches},
-                    "cluster/all.yaml": [flux("shop", "shop")],
-                    "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a", "shop")]})
-        self.assertNotIn("more than once", str(self.report("-R", ".")))
-        for elsewhere in {"targetNamespace": "other"}, {"kubeConfig": {"secretRef": {"name": "spoke"}}}:
-            self.write({"cluster/all.yaml": [flux("shop", "shop", **elsewhere)]})
-            self.assert_errors(["-R", "."], {"shop/a.yaml": "Nope"})
-
-    def test_a_namespace_of_an_application_that_is_not_followed(self):
-        labels = namespace("shop", "baseline")["metadata"]["labels"]
-        self.write({"cluster/app.yaml": [application("shop", "shop")], "shop/a.yaml": [pod("a", hostPID=True)]})
-        for source in {"chart": "c"}, {"repoURL": "https://example.test/team/other.git"}:
-            app = application("other", "elsewhere", **source)
-            app["spec"]["destination"]["namespace"] = "shop"
-            app["spec"]["syncPolicy"] = {"syncOptions": ["CreateNamespace=true"], "managedNamespaceMetadata": {"labels": labels}}
-            self.write({"infra/app.yaml": [app]})
-            self.assert_errors(["-R", "."], {"shop/a.yaml": "hostPID"})
-
-    def test_a_second_form_of_an_order_is_reported(self):
-        self.write({"cluster/all.yaml": [flux("one", "one"), flux("two", "two")], "shop/a.yaml": [pod("a", "default")],
-                    "one/all.yaml": [flux("shop", "shop")], "two/all.yaml": [flux("shop", "shop", namePrefix="new-")]})
-        self.assertIn("a second form", str(self.report("-R", ".")["unchecked"]))
-
-    def test_a_tenant_may_call_its_source_flux_system(self):
-        self.write({"cluster/all.yaml": [flux("a", "deploy") | {"metadata": {"name": "a", "namespace": "tenant"}}]})
-        self.assertIn("deploy of", str(self.report("-R", ".")["unchecked"]))
-        self.write({"cluster/all.yaml": [flux("a", "./") | {"metadata": {"name": "a", "namespace": "tenant"}}]})
-        self.assertIn("of Kustomization tenant/a", str(self.report("-R", ".")["unchecked"]))
-
-    def test_a_colon_makes_no_remote_base(self):
-        self.write({"kustomization.yaml": {"resources": ["system:reader.yaml"]}})
-        self.assert_errors(["-R", "."], {"kustomization.yaml": "does not exist"})
-
-    def test_rules_outside_a_subfolder_are_reported(self):
-        self.write({"rules/a.yaml": [namespace("safe", "baseline"), *policy("false")], "apps/a.yaml": [pod("a", "safe", hostPID=True)]})
-        for folders in [], ["rules", "apps"]:
-            self.write({f"{name}/kustomization.yaml": {"resources": ["a.yaml"]} for name in folders})
-            warnings = str(self.report("-R", "apps")["warnings"])
-            self.assertIn("LimitRanges of rules/a.yaml", warnings)
-            self.assertIn("checked apart from rules/a.yaml", warnings)
-
-    def test_a_policy_beside_an_order_for_another_repository(self):
-        self.write({"rules/a.yaml": policy("false"), "rules/b.yaml": [flux("far", "elsewhere", source="other")],
-                    "rules/c.yaml": [pod("c", "default")], "apps/a.yaml": [pod("a", "default")]})
-        for name in ["apps/a.yaml", "rules/c.yaml"]:
-            self.assert_errors([name], {name: "denied request"})
-
-    def test_a_named_file_that_is_checked_unrendered(self):
-        resources = ["a.yaml", "https://example.test/team/other//base"]
-        self.write({"kustomization.yaml": {"resources": resources, "patches": [{"patch": json.dumps(pod("far"))}]}, "a.yaml": [pod("a")]})
-        self.assertIn("Remote bases", self.command("validate", "--fail-on-unchecked", "a.yaml", code=1))
-
-    def test_a_named_file_with_a_remote_component(self):
-        components = ["https://example.test/team/other//part"]
-        self.write({"kustomization.yaml": {"resources": ["a.yaml"], "components": components}, "a.yaml": [pod("a")]})
-        self.assertIn("Remote bases", self.command("validate", "--fail-on-unchecked", "a.yaml", code=1))
-
-    def test_a_directory_wins_over_a_kustomization(self):
-        self.write({"cluster/a.yaml": [application("shop", "shop", directory={"recurse": True})], "shop/a.yaml": policy("false"),
-                    "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/b.yaml": [pod("b", "default")]})
-        self.assert_errors(["-R", "."], {"shop/b.yaml": "denied request"})
-        self.assertEqual(self.report("shop/a.yaml")["warnings"], [])
-
-    def test_rules_that_need_a_missing_kustomize(self):
-        self.write({"cluster/a.yaml": [application("shop", "shop"), namespace("shop", "baseline")], "shop/a.yaml": [pod("a")],
-                    "cluster/kustomization.yaml": {"resources": ["a.yaml"], "commonAnnotations": {"a": "b"}}})
-        output = control("validate", "--fail-on-unchecked", "shop/a.yaml", code=1, cwd=self.root, env={"PATH": str(self.folder)})
-        self.assertIn("needs kustomize or kubectl", output)
-
-    def test_a_plugin_outside_the_input(self):
-        self.write({"cluster/a.yaml": [application("shop", "shop"), application("vault", "vault", plugin={"name": "p"})],
-                    "shop/a.yaml": [pod("a")], "vault/a.yaml": [pod("b")]})
-        for name in ["shop/a.yaml", "vault/a.yaml"]:
-            self.assertIn("plugin", self.command("validate", "--fail-on-unchecked", name, code=1))
-
-    def test_jsonnet_in_a_named_folder(self):
-        self.write({"cluster/a.yaml": [application("shop", "shop")], "shop/a.yaml": [pod("a")], "shop/b.jsonnet": "{}"})
-        self.assertIn("b.jsonnet", self.command("validate", "--fail-on-unchecked", "-R", "shop", code=1))
-
-    def test_a_hidden_file_in_a_named_folder(self):
-        self.write({"cluster/a.yaml": [flux("shop", "shop")], "shop/a.yaml": [pod("a", "default")],
-                    "shop/.b.yaml": [pod("b", "default", dnsPolicy="Nope")]})
-        self.assert_errors(["-R", "shop"], {"shop/.b.yaml": "Nope"})
-
-    def test_a_link_that_is_not_read_in_its_folder_is_reported(self):
-        self.write({"one/a.yaml": [flux("shop", "shop")], "shop/kustomization.yaml": {"resources": ["a.yaml"]},
-                    "shop/a.yaml": [pod("a", "default")], "two/b.yaml": [pod("b", "default")], "copy/a.yaml": [pod("c", "default")]})
-        (self.root / "two/a.yaml").symlink_to("../one/a.yaml")
-        (self.root / "copy/kustomization.yaml").symlink_to("../shop/kustomization.yaml")
-        self.assertEqual(str(self.report("-R", ".")["warnings"]).count("it is a link"), 2)
-        self.write({"two/sync.yaml": [flux("flux-system", "two")]})
-        self.assertEqual(str(self.report("-R", ".")["warnings"]).count("it is a link"), 1)
-
-    def test_a_named_source_of_a_replacement(self):
-        replacement = {"source": {"kind": "ConfigMap", "fieldPath": "data.P"},
-                       "targets": [{"select": {"kind": "Pod"}, "fieldPaths": ["spec.dnsPolicy"]}]}
-        self.write({"kustomization.yaml": {"resources": ["a.yaml", "v.yaml"], "replacements": [replacement]},
-                    "a.yaml": [pod("a", dnsPolicy="Default")], "v.yaml": [config_map("v", P="Nope")]})
-        self.assert_errors(["v.yaml"], {"a.yaml": "Nope"})
-
-    def test_a_patch_labels_the_namespace_of_a_chart(self):
-        app = application("other", "elsewhere", chart="c")
-        labels = namespace("other", "baseline")["metadata"]["labels"]
-        patch = app | {"spec": {"syncPolicy": {"syncOptions": ["CreateNamespace=true"], "managedNamespaceMetadata": {"labels": labels}}}}
-        self.write({"infra/kustomization.yaml": {"resources": ["a.yaml"], "patches": [{"patch": json.dumps(patch)}]},
-                    "infra/a.yaml": [app], "cluster/a.yaml": [application("shop", "shop")],
-                    "shop/a.yaml": [pod("a", "other", hostPID=True)]})
-        self.assert_errors(["-R", "."], {"shop/a.yaml": "hostPID"})
-
-    def test_excluded_folders_that_a_cluster_applies(self):
-        self.write({"cluster/a.yaml": [application("shop", "shop"), application("vault", "vault", plugin={"name": "p"})],
-                    "shop/a.yaml": [pod("a", dnsPolicy="Nope")], "vault/a.yaml": [pod("b")]})
-        for start in "", "../repo/":
-            self.report("-R", "../repo", "--skip=Application", "--fail-on-unchecked", f"--exclude={start}shop", f"--exclude={start}vault")
-
-    def test_a_hidden_file_of_a_kustomization_outside_the_input(self):
-        self.write({"kustomization.yaml": {"resources": ["shop/.b.yaml"]},
-                    "shop/a.yaml": [pod("a")], "shop/.b.yaml": [pod("b", dnsPolicy="Nope")]})
-        self.assert_errors(["shop"], {"shop/.b.yaml": "Nope"})
-
-    def test_a_named_link_to_a_kustomization(self):
-        self.write({"cluster/a.yaml": [flux("copy", "copy")], "copy/a.yaml": [pod("a", "default", dnsPolicy="Nope")],
-                    "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a", "default")]})
-        (self.root / "copy/kustomization.yaml").symlink_to("../shop/kustomization.yaml")
-        self.assert_errors(["copy/kustomization.yaml"], {"copy/a.yaml": "Nope"})
-
-    def test_a_hidden_policy_outside_the_input(self):
-        self.write({"cluster/a.yaml": [flux("rules", "rules"), flux("shop", "shop")],
-                    "rules/.a.yaml": policy("false"), "shop/a.yaml": [pod("a", "default")]})
-        self.assert_errors(["shop/a.yaml"], {"shop/a.yaml": "denied"})
-
-    def test_a_named_file_in_a_submodule(self):
-        self.write({"rules.yaml": policy("true"), "a.yaml": [pod("a")], "sub/.git": "", "sub/b.yaml": [pod("b", dnsPolicy="Nope")]})
-        self.assert_errors(["a.yaml", "sub/b.yaml"], {"sub/b.yaml": "Nope"})
-
-    def test_a_file_that_argo_cd_does_not_render(self):
-        self.write({"cluster/a.yaml": [application("shop", "shop")],
-                    "shop/a.yaml": "# +argocd:skip-file-rendering\n" + text([pod("a", "default", dnsPolicy="Nope")])})
-        self.assertRegex(str(self.report("-R", ".")["unchecked"]), "other-source.*shop/a.yaml")
-        self.assert_errors(["shop/a.yaml"], {"shop/a.yaml": "Nope"})
-        self.write({"cluster/a.yaml": [flux("shop", "shop")]})
-        self.assert_errors(["-R", "."], {"shop/a.yaml": "Nope"})
-
-    def test_unknown_variables_in_pod_security_labels(self):
-        versioned = namespace("safe", "baseline")
-        versioned["metadata"]["labels"]["pod-security.kubernetes.io/enforce-version"] = "${VERSION}"
-        self.write({"cluster/a.yaml": [flux("shop", "shop", postBuild={"substituteFrom": [{"kind": "Secret", "name": "absent"}]})],
-                    "shop/namespaces.yaml": [versioned, namespace("open", "${LEVEL}")],
-                    "shop/a.yaml": [pod("a", "open")], "shop/b.yaml": [pod("b", "safe", hostPID=True)]})
-        for name in ".", "shop/b.yaml":
-            self.assert_errors(["-R", name], {"shop/b.yaml": "hostPID"})
-        self.assertEqual(self.report("shop/a.yaml")["unknownVariables"], ["LEVEL"])
-
-    def test_invalid_rules_outside_the_input_are_reported(self):
-        self.write({"cluster/a.yaml": [flux("shop", "shop")], "shop/a.yaml": [pod("a", "default")],
-                    "shop/rules.yaml": policy("1 +"), "shop/unrelated.yaml": [config_map("A")]})
-        warnings = self.report("shop/a.yaml", "--fail-on-unchecked")["warnings"]
-        self.assertEqual([warning["file"] for warning in warnings], ["shop/rules.yaml"])
-
-    def test_unfollowed_sources_outside_the_input_are_reported(self):
-        self.write({"shop/a.yaml": [pod("a")], "jsonnet/a.jsonnet": "{}",
-                    "remote/kustomization.yaml": {"resources": ["https://example.test/team/other//rules"]}})
-        for path in "remote", "jsonnet", "missing":
-            self.write({"cluster/a.yaml": [application("shop", "shop"), application("rules", path)]})
-            self.assertIn("were not followed", str(self.report("shop/a.yaml", "--fail-on-unchecked")["warnings"]))
-
-    def test_input_that_nothing_reads_is_reported(self):
-        deletion = {"patch": json.dumps(manifest("Pod", "a") | {"$patch": "delete"})}
-        self.write({"shop/kustomization.yaml": {"resources": ["a.yaml", "b.yaml"], "patches": [deletion]},
-                    "shop/a.yaml": [pod("a", dnsPolicy="Nope")], "shop/b.yaml": [pod("b")], "other/c.yaml": [pod("c")]})
-        (self.root / "shop/more").symlink_to("../other")
-        report = self.report("-R", "shop", "--fail-on-unchecked")
-        self.assertEqual([warning["file"] for warning in report["warnings"]], ["shop/a.yaml"])
-        self.assertIn("shop/more", str(report["unchecked"]))
-        self.assertEqual(self.report("-R", ".")["unchecked"], [])
-
-    def test_settings_that_are_ignored_are_reported(self):
-        self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a", "default")])],
-                    "two/all.yaml": [application("a", "shop")],
-                    "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
-                    "shop/a.yaml": [pod("a", "default")], "shop/.argocd-source.yaml": {"kustomize": {"namePrefix": "new-"}},
-                    ".sourceignore": ".argocd-source.yaml\n"})
-        unchecked = str(self.report("-R", ".")["unchecked"])
-        for setting in "patchesStrategicMerge", ".argocd-source.yaml of", "ResourceSet apps":
-            self.assertIn(setting, unchecked)
+    def test_sarif_names_skipped_charts(self):
+        self.write({"a.yaml": [config_map("a")], "chart/Chart.yaml": {"apiVersion": "v2", "name": "c"}, "chart/templates/a.yaml": "{{x}}"})
+        for words in ["validate"], ["kube", "check-access"]:
+            [invocation] = json.loads(self.command(*words, "-R", "-f", ".", "-o", "sarif"))["runs"][0]["invocations"]
+            self.assertTrue(invocation["executionSuccessful"])
+            self.assertIn("Helm charts", str(invocation["toolExecutionNotifications"]))
 
 
 class Schemas(Repository):
-    def test_a_field_may_be_newer_than_the_catalog(self):
-        location = "--schema-location=../schemas"
-        self.write({"../schemas/example.test/order_v1.json": ORDER_SCHEMA, "new.yaml": [manifest("Order", "a", spec={"courier": {}})]})
-        report = self.report("new.yaml", location)
-        self.assertIn('no field "courier"', report["warnings"][0]["message"])
-        self.assertEqual([group["cause"] for group in report["unchecked"]], ["unlisted-field"])
-        self.command("validate", "new.yaml", location, code=1)
-        self.command("validate", "new.yaml", location, "--ignore-missing-schemas", "--fail-on-unchecked", code=1)
-
-        mistakes = {
-            "sizes": {"spec": {"sizes": 1}}, "szie": {"spec": {"szie": 1}}, "labels": {"spec": {"labels": {}}},
-            "size=1000": {"spec": {"size=1000": 1}}, "beside": {"beside": 1}, "inside": {"metadata": {"name": "a", "inside": 1}},
-            "large": {"spec": {"courier": {}, "size": 6}}}
-        self.write({f"{word}.yaml": [manifest("Order", "a") | fields] for word, fields in mistakes.items()})
-        self.assert_errors([".", location], {f"{word}.yaml": word for word in mistakes})
-
-        self.write({"../crd.yaml": [orders_with({"spec": {"type": "object", "properties": {"size": {"type": "integer"}}}})]})
-        self.assert_errors(["new.yaml", location, "--with=../crd.yaml"], {"new.yaml": "courier"})
-
     def test_folders_and_templates(self):
         self.write({
             "../schemas/example.test/order_v1.json": ORDER_SCHEMA, "../schemas/example.test/unused_v1.json": "[", "../order_v1.json": "[",
@@ -726,6 +317,24 @@ class Schemas(Repository):
         self.command("validate", "rule.yaml", "--with=../crds", "--schema-location=../schemas")
         self.command("validate", "rule.yaml", "../crds/crd.yaml", "--schema-location=../schemas")
 
+    def test_a_flat_folder_or_a_single_file_of_schemas(self):
+        self.write({"a.yaml": [manifest("Order", "a", spec={"size": 6})], "b.yaml": [manifest("Order", "b") | {"kind": "Other"}]})
+        for index, name in enumerate(["order_v1.json", "order-example-v1.json", "order.json"]):
+            self.write({f"../flat{index}/{name}": ORDER_SCHEMA})
+            for location in f"../flat{index}", f"../flat{index}/{name}":
+                report = self.assert_errors([".", f"--schema-location={location}"], {"a.yaml": "too large"})
+                self.assertEqual([group["subject"] for group in report["unchecked"]], ["example.test/v1/Other"])
+
+    def test_catalogs_invent_no_kinds(self):
+        location = "--schema-location=../schemas"
+        unserved = ORDERS | {"spec": ORDERS["spec"] | {"versions": [ORDERS["spec"]["versions"][0] | {"served": False}]}}
+        self.write({"../schemas/example.test/order_v1.json": ORDER_SCHEMA, "../on.yaml": [ORDERS], "../off.yaml": [unserved],
+                    "a.yaml": [manifest("Order", "a")], "case.yaml": [manifest("Order", "b") | {"kind": "ORder"}]})
+        self.assertIn("no kind Order", self.command("validate", "a.yaml", location, "--with=../off.yaml", code=1))
+        self.assert_errors([".", location, "--with=../on.yaml"], {"case.yaml": "no kind ORder"})
+        self.write({"../schemas/example.test/order_v1.json": ORDER_SCHEMA | {"x-kubernetes-group-version-kind": [{"kind": "Order"}]}})
+        self.assert_errors([".", location], {"case.yaml": "no kind ORder"})
+
     def test_downloads(self):
         path = "/example.test/order_v1.json"
         other, other_requests = self.serve({})
@@ -741,6 +350,12 @@ class Schemas(Repository):
             output = self.command("validate", "a.yaml", "--ignore-missing-schemas", f"--schema-location={url}{start}", code=2)
             self.assertIn("cannot be read", output)
         self.assertEqual(other_requests, [])
+
+    def test_a_download_is_repeated(self):
+        url, requests = self.serve({"/example.test/order_v1.json": [(429, ""), (502, ""), (200, json.dumps(ORDER_SCHEMA))]})
+        self.write({"a.yaml": [manifest("Order", "a", spec={"size": 6})]})
+        self.assert_errors(["a.yaml", f"--schema-location={url}"], {"a.yaml": "too large"})
+        self.assertEqual(len(requests), 3)
 
     def test_a_damaged_schema_is_fetched_again(self):
         url, requests = self.serve({"/example.test/order_v1.json": (200, json.dumps(ORDER_SCHEMA))})
@@ -768,48 +383,15 @@ class Schemas(Repository):
         self.assertIn("trusted CA", control(*words, stdin=order, code=2, env=environment))
         self.assertIn("too large", control(*words, stdin=order, code=1, env=environment | {"SSL_CERT_FILE": str(certificate)}))
 
-    def test_the_input_wins_over_what_the_cluster_has(self):
-        rules = policy("object.metadata.name != params.data.denied", "names")
-        self.write({"../old.yaml": [orders_with({"size": {"type": "integer"}}), config_map("names", denied="a"), *rules],
-                    "crds/crd.yaml": [orders_with({"size": {"type": "string"}})], "pod.yaml": [pod("b"), config_map("names", denied="b")],
-                    "app/kustomization.yaml": {"resources": ["order.yaml"]}, "app/order.yaml": [manifest("Order", "a") | {"size": 1}]})
-        self.assert_errors(["-R", ".", "--with=../old.yaml"], {"app/order.yaml": "string", "pod.yaml": "denied"})
-        self.assertIn("applied only to its own objects", self.command("validate", "-R", ".", "--with=../old.yaml", code=1))
 
-    def test_catalogs_invent_no_kinds(self):
-        location = "--schema-location=../schemas"
-        unserved = ORDERS | {"spec": ORDERS["spec"] | {"versions": [ORDERS["spec"]["versions"][0] | {"served": False}]}}
-        self.write({"../schemas/example.test/order_v1.json": ORDER_SCHEMA, "../on.yaml": [ORDERS], "../off.yaml": [unserved],
-                    "a.yaml": [manifest("Order", "a")], "case.yaml": [manifest("Order", "b") | {"kind": "ORder"}]})
-        self.assertIn("no kind Order", self.command("validate", "a.yaml", location, "--with=../off.yaml", code=1))
-        self.assert_errors([".", location, "--with=../on.yaml"], {"case.yaml": "no kind ORder"})
-        self.write({"../schemas/example.test/order_v1.json": ORDER_SCHEMA | {"x-kubernetes-group-version-kind": [{"kind": "Order"}]}})
-        self.assert_errors([".", location], {"case.yaml": "no kind ORder"})
-
-    def test_constraints_apply_or_are_reported(self):
-        string = {"type": "string"}
-        fields = {"note": {"type": ["string", "null"]}, "fixed": string | {"const": "a"}, "port": {"type": ["integer", "string"]},
-                  "size": {"type": "integer", "exclusiveMinimum": 0}, "host": string | {"pattern": "(?!x)"},
-                  "rule": string | {"x-kubernetes-validations": [{"rule": "self.unknown()"}]}}
-        spec = {"type": "object", "required": ["note"], "properties": fields}
-        self.write({"../schemas/example.test/order_v1.json": {"type": "object", "properties": {"spec": spec}}})
-
-        def check(code, **values):
-            self.write({"a.yaml": [manifest("Order", "a", spec={"note": None} | values)]})
-            report = self.report("a.yaml", "--schema-location=../schemas", code=code)
-            return [group["cause"] for group in report["unchecked"]]
-
-        self.assertEqual(check(0, fixed="a", port=1, size=1), [])
-        self.assertEqual(check(0, host="a", rule="a"), ["unusable-constraint"] * 2)
-        for wrong in {"fixed": "b"}, {"port": True}, {"size": 0}:
-            check(1, **wrong)
-
-    def test_sarif_names_skipped_charts(self):
-        self.write({"a.yaml": [config_map("a")], "chart/Chart.yaml": {"apiVersion": "v2", "name": "c"}, "chart/templates/a.yaml": "{{x}}"})
-        for words in ["validate"], ["kube", "check-access"]:
-            [invocation] = json.loads(self.command(*words, "-R", "-f", ".", "-o", "sarif"))["runs"][0]["invocations"]
-            self.assertTrue(invocation["executionSuccessful"])
-            self.assertIn("Helm charts", str(invocation["toolExecutionNotifications"]))
+class Clusters(Repository):
+    def test_the_cluster_has_what_a_reference_needs(self):
+        self.write(bootstrap(flux("mail", "mail", targetNamespace="mail")) | {
+            "mail/a.yaml": [config_map("a")], "../others.yaml": [manifest("Namespace", "mail")]})
+        server = f"--kubeconfig={Member(self).start().kubeconfig}"
+        self.assert_errors([*ALL, "--with-cluster", server], {"cluster/apps.yaml": "no Namespace mail"})
+        self.command("apply", "-f", "../others.yaml", server)
+        self.assertEqual(self.report(*ALL, "--with-cluster", server)["warnings"], [])
 
     def test_the_cluster_completes_the_input(self):
         member = Member(self).start()

@@ -1,0 +1,84 @@
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+
+/// A message of kustomize, reduced to its cause and to the file that has the mistake.
+///
+/// kustomize has no structured errors. It wraps the cause once for each folder on the way to it.
+struct KustomizeError {
+  private(set) var problem: BuildPlan.Problem
+
+  /// What precedes the path of a file or a folder that kustomize was reading.
+  private static let steps = [
+    "accumulating resources from '", "merging resources from '", "recursed accumulation of path '",
+    "recursed merging from path '", "couldn't make target for path '",
+  ]
+
+  /// How kustomize says that the object or the patch which a change needs is missing.
+  private static let missingTargets = [
+    "no matches for", "no resource matches", "nothing selected", "unable to find",
+    "cannot be mapped", "cannot merge or replace", "must specify one of", "is empty",
+    "does not match a config with",
+  ]
+
+  init(_ message: String, of root: Kustomization, _ originals: CopyNames, _ index: FileIndex) {
+    var cause = message.replacing("\\\"", with: "\"")[...]
+    // After a file has failed, kustomize tries it as a folder, and reports that too.
+    for ending in ["': must build at directory", "': evalsymlink failure"] {
+      cause = cause[..<(cause.firstRange(of: ending)?.lowerBound ?? cause.endIndex)]
+    }
+
+    var file = root.path
+    let start = Self.steps.flatMap { cause.ranges(of: $0) }.map(\.upperBound).max()
+    if let start, let end = cause[start...].firstRange(of: "': ") {
+      file = originals.last(in: cause[start..<end.lowerBound]) ?? file
+      cause = cause[end.upperBound...]
+    }
+    file = originals.last(in: cause) ?? file
+    for prefix in ["error: ", "Error: "] {
+      cause = cause.trimmingPrefix(prefix)
+    }
+
+    let text = originals.restored(in: String(cause), relativeTo: index.checkout.root)
+    problem = BuildPlan.Problem(file: file, message: text)
+    locate(in: index.parts(of: root).resources, index)
+  }
+
+  static func lacksTarget(_ problem: BuildPlan.Problem) -> Bool {
+    missingTargets.contains { problem.message.contains($0) }
+  }
+
+  /// Returns the field that a kustomization must not have, if that is the problem.
+  static func unknownField(of problem: BuildPlan.Problem) -> ByteString? {
+    guard let start = problem.message.firstRange(of: "json: unknown field \"") else { return nil }
+    return ByteString(problem.message[start.upperBound...].prefix { $0 != "\"" })
+  }
+
+  /// Finds the line for the two most common mistakes.
+  private mutating func locate(in resources: [String], _ index: FileIndex) {
+    let documents = index.tree.documents(in: problem.file)
+    if let name = Self.unknownField(of: problem) {
+      var pending = documents[...]
+      while let node = pending.popFirst() {
+        if let member = node.members?.first(where: { $0.name == name }) {
+          problem.position = member.position
+          return
+        }
+        pending += node.elements ?? node.members?.map(\.node) ?? []
+      }
+    }
+
+    guard let start = problem.message.firstRange(of: "already registered id: ") else { return }
+    let identifier = ByteString(problem.message[start.upperBound...])
+    func isMeant(_ node: SourceNode) -> Bool {
+      identifier.hasPrefix("\(node["kind"]?.string ?? "").")
+        && identifier.contains("/\(node["metadata"]?["name"]?.string ?? "")." as ByteString)
+    }
+    problem.position = documents.last(where: isMeant)?.position ?? .start
+    let other = resources.first {
+      $0 != problem.file && index.tree.documents(in: $0).contains(where: isMeant)
+    }
+    if let other {
+      problem.message += "; \(Paths.relative(other, to: index.checkout.root)) has it too"
+    }
+  }
+}
