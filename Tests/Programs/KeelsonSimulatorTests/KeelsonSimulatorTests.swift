@@ -157,20 +157,22 @@ struct KeelsonSimulatorTests {
   /// the new one.
   private static func seed(for bug: PlantedBug) -> UInt64 {
     switch bug {
-    case .oldLeaseClock, .earlyMark, .engineAhead: 2
-    case .uncheckedAppend, .earlyCut, .earlyMembership: 3
-    case .deniedForward: 4
+    case .oldLeaseClock, .earlyMark: 2
+    case .deniedForward, .uncheckedAppend, .earlyCut: 4
     case .forgetfulVoter, .replacedWrite: 5
-    case .hastyDeparture: 7
-    case .forgottenVote: 8
+    case .engineAhead: 6
+    case .earlyMembership: 8
     case .newDiskVoter: 13
-    case .refusedNewcomer, .trustedHeader: 16
+    case .trustedHeader: 21
+    case .hastyDeparture: 29
     case .blindBootstrap: 36
-    case .unnotedRemainder: 42
-    case .oldTermCommit: 57
-    case .unconfirmedRead: 68
-    case .saltlessLog: 71
-    case .unalignedPieces: 76
+    case .forgottenVote: 75
+    case .saltlessLog: 79
+    case .unnotedRemainder: 80
+    case .unconfirmedRead: 88
+    case .unalignedPieces: 116
+    case .oldTermCommit: 123
+    case .refusedNewcomer: 139
     default: 1
     }
   }

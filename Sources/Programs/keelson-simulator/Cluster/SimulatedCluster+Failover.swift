@@ -68,7 +68,8 @@ extension SimulatedCluster {
   private func drillCrash(of leader: SimulatedMember) {
     let term = leader.replica?.term ?? .zero
     crash(leader, losingPower: false, downMilliseconds: settings.electionMilliseconds)
-    expectSuccessor(after: term, withinTimeouts: 0.1, "crash")
+    // If the last messages of the leader arrive late, only the third report leads to an election.
+    expectSuccessor(after: term, withinTimeouts: 0.25, "crash")
   }
 
   private func drillFreeze(of leader: SimulatedMember) {
@@ -111,7 +112,8 @@ extension SimulatedCluster {
     // Among more than two survivors, unequal delays can still split the vote.
     if settings.voters == 3 {
       fail(
-        .progress, "term \(term.next) has no leader \(milliseconds) ms after a leader's \(cause)")
+        .progress,
+        "term \(term.next) has no leader \(milliseconds) ms after a \(cause): \(recoveryStatus)")
     }
   }
 }

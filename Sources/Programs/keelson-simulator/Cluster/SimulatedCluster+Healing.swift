@@ -77,7 +77,7 @@ extension SimulatedCluster {
   }
 
   /// The state of each machine that is not lost, for diagnosing a failure.
-  private var recoveryStatus: String {
+  var recoveryStatus: String {
     members.filter { $0.health != .lost }.map { member in
       guard let replica = member.replica else { return "\(member.id) is down, \(member.health)" }
       let voters = replica.cluster.raftConfiguration.voters.map(\.description)

@@ -186,6 +186,8 @@ extension RaftNode {
     case .voteResponse(let response):
       // A granted pre-vote carries a term that has not started yet.
       if response.isPreVote, response.isGranted { return true }
+      // A late refusal must not discard the vote request that this member has postponed.
+      if response.isPreVote, succession.earlyRequest?.isPreVote == false { return false }
     case .append, .heartbeat, .snapshot, .admitted: leader = message.from
     default: break
     }
