@@ -8,6 +8,9 @@ package import KeelsonSerialization
 
 /// An object as it was.
 package struct PastObject: Sendable {
+  /// Keeps a halted object until the recovery overwrites it, also after an interruption.
+  static let haltFinalizer = "keelson.dev/undo"
+
   package let type: ResourceType
   package internal(set) var record: StoredRecord
   /// Nil if the value cannot be decoded, for example because it is encrypted.
@@ -62,7 +65,7 @@ package struct PastObject: Sendable {
       let isBuiltIn =
         domain == "kubernetes.io" || domain == "batch.kubernetes.io"
         || [CRDFinalizer.finalizer, "orphan", "foregroundDeletion"].contains(name)
-      return !isBuiltIn && !protectsClaim && name != LiveCluster.haltFinalizer
+      return !isBuiltIn && !protectsClaim && name != Self.haltFinalizer
     }
   }
 
@@ -104,7 +107,7 @@ extension StoredRecord {
   var isTerminating: Bool { ObjectMetadata(value)?.isDeleted == true }
   /// Whether a recovery keeps it terminating, until that overwrites it.
   var isHalted: Bool {
-    ObjectMetadata(value)?.finalizers.contains(LiveCluster.haltFinalizer) == true
+    ObjectMetadata(value)?.finalizers.contains(PastObject.haltFinalizer) == true
   }
 
   /// Whether it can be encoded again without losing a field of a later Kubernetes.

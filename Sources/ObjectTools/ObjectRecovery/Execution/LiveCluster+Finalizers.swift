@@ -18,7 +18,8 @@ extension LiveCluster {
         let terminating = try await staged.record(object.key)?.object
       else { return nil }
 
-      let finalizers = terminating.list("metadata", "finalizers") + [.string(Self.haltFinalizer)]
+      let finalizers =
+        terminating.list("metadata", "finalizers") + [.string(PastObject.haltFinalizer)]
       let halted = terminating.withMetadata { $0["finalizers"] = .array(finalizers) }
       let value = try ObjectCodec.encodeForStorage(halted, object.type).bytes
       let transaction = RecordTransaction(live.key, changedAt: live.modRevision, value: value)

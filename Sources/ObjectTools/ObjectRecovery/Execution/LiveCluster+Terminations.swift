@@ -12,9 +12,6 @@ internal import KeelsonStoredObjects
 /// They look at the deletionTimestamp only at the start of a pass. A running pass would delete the
 /// recovered contents too, and then finalize the recovered Namespace.
 extension LiveCluster {
-  /// Keeps a halted object until the recovery overwrites it, also after an interruption.
-  static let haltFinalizer = "keelson.dev/undo"
-
   static let attemptsMax = 16
   /// The finalizer of a CRD gives no sign of its end, but deletes without a pause.
   private static let crdSilence = Duration.seconds(2)
@@ -60,10 +57,10 @@ extension LiveCluster {
         live.uid == container.metadata?.uid, let object = live.object
       else { return nil }
 
-      let replaced: [Value] = [.string(CRDFinalizer.finalizer), .string(Self.haltFinalizer)]
+      let replaced: [Value] = [.string(CRDFinalizer.finalizer), .string(PastObject.haltFinalizer)]
       let others = object.list("metadata", "finalizers").filter { !replaced.contains($0) }
       var halted = object.withMetadata {
-        $0["finalizers"] = .array(others + [.string(Self.haltFinalizer)])
+        $0["finalizers"] = .array(others + [.string(PastObject.haltFinalizer)])
       }
       if container.type.isA(.namespaces) {
         halted = halted.with(path: ["spec", "finalizers"], nil)

@@ -96,7 +96,7 @@ package enum RecoveryConflict: Hashable, Sendable {
         + "Clean up in its operator's place, and add --force"
     case .unfinishedFinalizers(let names):
       return "the live object is terminating, and its finalizer \(names.listed) has not finished. "
-        + "Check its operator, and repeat the command; until then \(LiveCluster.haltFinalizer) "
+        + "Check its operator, and repeat the command; until then \(PastObject.haltFinalizer) "
         + "keeps the object. --force skips the finalizer"
     case .scalesClaimsAway:
       return
