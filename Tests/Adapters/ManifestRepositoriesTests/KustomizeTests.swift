@@ -8,7 +8,7 @@ import Testing
 struct KustomizeTests {
   @Test("Flux edits the kustomization")
   func fluxEdits() throws {
-    let hostname = patch("[{op: add, path: /spec/hostname, value: patched}]", of: "Pod")
+    let hostname = patch("- {op: add, path: /spec/hostname, value: patched}", of: "Pod")
     let settings = """
       targetNamespace: shop, namePrefix: new-, components: [../extra], patches: [\(hostname)], \
       images: [{name: shop, newTag: '2'}], commonMetadata: {labels: {team: a}}
@@ -138,7 +138,7 @@ struct KustomizeTests {
 
   @Test("an error names the file that has the mistake")
   func blame() async throws {
-    let wrong = patch("[{op: replace, path: /spec/none/a, value: 1}]", of: "Pod")
+    let wrong = patch("- {op: replace, path: /spec/none/a, value: 1}", of: "Pod")
     let files = [
       "cluster/a.yaml": flux("shop", "shop"), "shop/kustomization.yaml": "resources: [../base]",
       "base/kustomization.yaml": "{resources: [a.yaml], components: [../part]}",
@@ -179,7 +179,7 @@ struct KustomizeTests {
 
   @Test("a patch that erases the origin hides no object")
   func erasedOrigin() async throws {
-    let erasing = patch("[{op: add, path: /metadata/annotations, value: {a: b}}]", of: "ConfigMap")
+    let erasing = patch("- {op: add, path: /metadata/annotations, value: {a: b}}", of: "ConfigMap")
     let sample = Sample(
       .kustomize,
       [
@@ -201,6 +201,21 @@ struct KustomizeTests {
     ).expectErrors(["typo/kustomization.yaml": "namespaze"])
     #expect(outcome.valid.isEmpty)
     #expect(outcome.subjects(.uncertain) == ["v1/ConfigMap"])
+  }
+
+  @Test("a patch may need what a remote one adds")
+  func remotePatch() async throws {
+    let later = patch("- {op: replace, path: /spec/hostname, value: b}", of: "Pod")
+    let outcome = try await Sample(
+      .kustomize,
+      [
+        "kustomization.yaml":
+          "{resources: [a.yaml], patches: [{path: 'https://example.test/a.yaml'}, \(later)]}",
+        "a.yaml": pod("a"),
+      ]
+    ).expectPass(.allow(.remoteBase))
+    #expect(outcome.warns("/spec/hostname"))
+    #expect(outcome.valid.isEmpty)
   }
 
   @Test("an undefined variable is reported where it is written")
@@ -278,7 +293,7 @@ struct KustomizeTests {
   @Test("a Kustomization that is switched off may rely on the patches of its neighbours")
   func switchedOff() async throws {
     let placing = patch(
-      "[{op: add, path: /spec/targetNamespace, value: default}]", of: "Kustomization")
+      "- {op: add, path: /spec/targetNamespace, value: default}", of: "Kustomization")
     let outcome = try await Sample(
       .kustomize,
       [
@@ -370,7 +385,7 @@ struct KustomizeTests {
 
   @Test("a patch outside the input may resolve a reference")
   func renamingPatch() async throws {
-    let renaming = patch("[{op: replace, path: /metadata/name, value: store}]", of: "HelmRelease")
+    let renaming = patch("- {op: replace, path: /metadata/name, value: store}", of: "HelmRelease")
     try await Sample(
       .kustomize,
       [

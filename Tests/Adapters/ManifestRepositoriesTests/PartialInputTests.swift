@@ -57,6 +57,9 @@ struct PartialInputTests {
     ])
     #expect(try await sample.expectPass(in: ["apps"]).warns("gone.yaml"))
     #expect(try await !sample.check(["apps"], .failOnUnchecked).passes)
+
+    sample.write(["cluster/all.yaml": flux("rules", "rlues") + flux("apps", "apps")])
+    #expect(try await sample.expectPass(in: ["apps"]).warns("no folder rlues"))
   }
 
   @Test("a checkout that cannot be searched is reported")
@@ -93,7 +96,7 @@ struct PartialInputTests {
 
   @Test(
     "sources outside the input that are not followed are reported",
-    arguments: ["remote", "jsonnet", "missing", "plugin"])
+    arguments: ["remote", "jsonnet", "plugin"])
   func unfollowed(path: String) async throws {
     let outcome = try await Sample([
       "shop/a.yaml": pod("a"), "jsonnet/a.jsonnet": "{}", "plugin/a.yaml": pod("b"),

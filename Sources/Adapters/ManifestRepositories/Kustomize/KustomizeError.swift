@@ -23,15 +23,16 @@ struct KustomizeError {
   init(_ message: String, of root: Kustomization, _ originals: CopyNames, _ index: FileIndex) {
     var cause = message.replacing("\\\"", with: "\"")[...]
     // After a file has failed, kustomize tries it as a folder, and reports that too.
-    for ending in ["': must build at directory", "': evalsymlink failure"] {
-      cause = cause[..<(cause.firstRange(of: ending)?.lowerBound ?? cause.endIndex)]
-    }
+    cause =
+      cause[..<(cause.firstRange(of: "': must build at directory")?.lowerBound ?? cause.endIndex)]
 
     var file = root.path
     let start = Self.steps.flatMap { cause.ranges(of: $0) }.map(\.upperBound).max()
     if let start, let end = cause[start...].firstRange(of: "': ") {
-      file = originals.last(in: cause[start..<end.lowerBound]) ?? file
-      cause = cause[end.upperBound...]
+      file = originals.last(in: cause[..<end.lowerBound]) ?? file
+      // A remote base is no copy, and stays in the message.
+      let isCopy = originals.last(in: cause[start..<end.lowerBound]) != nil
+      cause = isCopy ? cause[end.upperBound...] : cause[cause.index(before: start)...]
     }
     file = originals.last(in: cause) ?? file
     for prefix in ["error: ", "Error: "] {
@@ -43,8 +44,10 @@ struct KustomizeError {
     locate(in: index.parts(of: root).resources, index)
   }
 
-  static func lacksTarget(_ problem: BuildPlan.Problem) -> Bool {
-    missingTargets.contains { problem.message.contains($0) }
+  /// Whether a build might succeed with a part that was left out of it.
+  static func mayBeDue(to part: BuildPlan.LeftOut, _ problem: BuildPlan.Problem) -> Bool {
+    if part.changesOthers { return unknownField(of: problem) == nil }
+    return missingTargets.contains { problem.message.contains($0) }
   }
 
   /// Returns the field that a kustomization must not have, if that is the problem.

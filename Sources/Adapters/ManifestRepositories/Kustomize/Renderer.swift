@@ -86,12 +86,16 @@ struct Renderer {
       case .failure(.refused(let message)):
         let problem = plan.problem(from: message)
         if let retried = renderingAsFlux(build, after: problem) { return retried }
-        guard KustomizeError.lacksTarget(problem), let missing = leftOut.first else {
+        guard let missing = leftOut.first(where: { KustomizeError.mayBeDue(to: $0, problem) })
+        else {
           rendering.trail.notes.append(failure(problem, of: build))
           break
         }
         // A patch fails without the part that was left out, so no object gets its changes.
         gap = gap ?? missing.omission
+        if missing.changesOthers {
+          rendering.trail.notes.append(failure(problem, of: build).doubted(because: gap))
+        }
         for file in build.parts.resources where !leftOut.contains(where: { $0.file == file }) {
           addObjects(in: file, causes: causes, to: &rendering)
         }

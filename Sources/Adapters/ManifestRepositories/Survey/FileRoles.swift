@@ -92,7 +92,8 @@ struct FileRoles {
 
   /// Other files have one of these fields too, such as `kind` in a chart's values.
   private static func resemblesObject(_ document: SourceNode) -> Bool {
-    (document.members ?? []).count { objectFields.contains($0.name.lowercased()) } >= 2
+    let count = (document.members ?? []).count { objectFields.contains($0.name.lowercased()) }
+    return count >= 2 || document["metadata"]?["name"] != nil
   }
 
   /// Whether kustomize leaves a document out of its output.

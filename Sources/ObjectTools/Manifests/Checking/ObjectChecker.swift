@@ -100,7 +100,9 @@ struct ObjectChecker {
       var error = ManifestError(file: file, position: $0.position, message: $0.message)
       error.cause = $0.cause
       if $0.isStrictOnly, !$0.message.hasSuffix("?"), hasCatalogSchema {
-        error.message += "; if your CRD is newer than the schema, name it with --with"
+        error.message +=
+          "; if your CRD is newer than the schema, name it with --with, or give "
+          + "--allow-unchecked \(Omission.Cause.unlistedField.rawValue)"
       }
       return error
     }

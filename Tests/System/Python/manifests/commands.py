@@ -118,6 +118,8 @@ class Files(Case):
         for name, content in files.items():
             self.write(name, content)
         words = ["-R", "-f", ".", "--skip", "Kustomization", "--fetch-remote-bases"]
+        assert f"./remote/kustomization.yaml:1:1: '{remote}': " in self.validate(*words, env=environment, code=1)
+        words.append(f"--exclude={remote}")
         output = self.validate(*words, env=environment)
         assert output.endswith("\n7 valid, 0 invalid, 8 skipped\n"), output
         assert remote in output

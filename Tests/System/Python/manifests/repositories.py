@@ -95,7 +95,8 @@ class Repository(Case):
         return report
 
     def access(self, code):
-        return json.loads(self.command("kube", "check-access", "-R", "-f", ".", "-o", "json", code=code))
+        """Returns the report, without the error that follows an incomplete one."""
+        return json.JSONDecoder().raw_decode(self.command("kube", "check-access", "-R", "-f", ".", "-o", "json", code=code))[0]
 
     def serve(self, responses, tls=None):
         """Returns the URL of a server with a status and a body for each path, or a list of these, and the list of its requests."""
