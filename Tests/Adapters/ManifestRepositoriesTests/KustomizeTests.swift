@@ -205,7 +205,7 @@ struct KustomizeTests {
 
   @Test("a patch may need what a remote one adds")
   func remotePatch() async throws {
-    let later = patch("- {op: replace, path: /spec/hostname, value: b}", of: "Pod")
+    let later = patch("- {op: replace, path: /spec/volumes/2, value: b}", of: "Pod")
     let outcome = try await Sample(
       .kustomize,
       [
@@ -214,7 +214,7 @@ struct KustomizeTests {
         "a.yaml": pod("a"),
       ]
     ).expectPass(.allow(.remoteBase))
-    #expect(outcome.warns("/spec/hostname"))
+    #expect(outcome.warns("/spec/volumes/2"))
     #expect(outcome.valid.isEmpty)
   }
 

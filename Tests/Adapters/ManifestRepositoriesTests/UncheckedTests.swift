@@ -197,6 +197,8 @@ struct UncheckedTests {
         ])
     }
     try await sample.expectPass(in: [path], .allow(.remoteBase))
+    sample.write(["../b.yaml": pod("b")])
+    #expect(try await sample.check(["../b.yaml"], .with(path)).verdict.gaps == [.remoteBase])
     #expect(try await !sample.check([path], .exclude("https://example.test/other")).passes)
   }
 

@@ -8,8 +8,9 @@ struct Renderer {
   struct Rendering {
     var objects: [RenderedObject] = []
     var trail = Trail()
+
     /// Whether it was not built, because the input does not need it.
-    var isSkipped = false
+    var isSkipped: Bool { trail.hasSkippedBuilds }
   }
 
   let survey: Survey
@@ -50,86 +51,79 @@ struct Renderer {
 
   /// Returns the objects of a file that nothing includes, which may be a kustomization.
   func rendering(ofTop file: String) -> Rendering {
-    guard let root = index.kustomization(at: file) else {
-      var rendering = Rendering()
-      rendering.trail.consumed.insert(file)
-      addObjects(in: file, causes: [], to: &rendering)
-      return rendering
-    }
-    return rendering(of: build(of: root))
-  }
-
-  func rendering(of build: Build) -> Rendering {
-    var rendering = Rendering()
-    rendering.trail.consumed = Set(build.parts.all)
-    rendering.trail.usedLinks = links(usedBy: build)
-    let causes = build.causes.union(build.parts.all)
-    let leftOut = build.plan?.leftOut ?? []
-    // A part that is left out may be needed by any object of the build.
-    rendering.trail.notes = leftOut.map { Note($0.omission, in: $0.file, causes: causes) }
-    var gap = build.gap ?? leftOut.first(where: \.changesOthers)?.omission
-
-    if let problems = build.plan?.problems, !problems.isEmpty {
-      rendering.trail.notes += problems.map { failure($0, of: build) }
-    } else if !demand.wants(build, in: index) {
-      rendering.isSkipped = true
-      rendering.trail.hasSkippedBuilds = true
-      for file in build.parts.resources where file.hasSuffix(".jsonnet") {
-        addObjects(in: file, causes: build.causes, to: &rendering)
-      }
-    } else if let plan = build.plan {
-      switch options.builds.objects(of: plan.input) {
-      case .success(let output):
-        rendering.objects = traced(plan.objects(from: output), of: build)
-      case .failure(.unavailable(let message)):
-        rendering.trail.notes.append(note(.outage, at: .file(build.root.path), message, of: build))
-      case .failure(.refused(let message)):
-        let problem = plan.problem(from: message)
-        if let retried = renderingAsFlux(build, after: problem) { return retried }
-        guard let missing = leftOut.first(where: { KustomizeError.mayBeDue(to: $0, problem) })
-        else {
-          rendering.trail.notes.append(failure(problem, of: build))
-          break
-        }
-        // A patch fails without the part that was left out, so no object gets its changes.
-        gap = gap ?? missing.omission
-        if missing.changesOthers {
-          rendering.trail.notes.append(failure(problem, of: build).doubted(because: gap))
-        }
-        for file in build.parts.resources where !leftOut.contains(where: { $0.file == file }) {
-          addObjects(in: file, causes: causes, to: &rendering)
-        }
-      }
-    } else {
-      for file in build.parts.resources {
-        addObjects(in: file, causes: build.causes, to: &rendering)
-      }
-    }
-
-    for position in rendering.objects.indices {
-      rendering.objects[position].causes.formUnion(build.causes)
-      rendering.objects[position].gap = gap
-    }
+    if let root = index.kustomization(at: file) { return rendering(of: build(of: root)) }
+    var rendering = rendering(ofFiles: [file], causes: [])
+    rendering.trail.consumed.insert(file)
     return rendering
   }
 
-  /// Adds the objects of a file as they are written.
-  private func addObjects(in file: String, causes: Set<String>, to rendering: inout Rendering) {
-    let isEncrypted = (try? index.contents(of: file)).map(FileRoles.isEncrypted) == true
-    if isEncrypted || file.hasSuffix(".jsonnet") {
-      let omission = Omission(isEncrypted ? .encryptedFile : .generator, survey.names[file])
-      return rendering.trail.notes.append(Note(omission, in: file, causes: causes))
+  func rendering(of build: Build) -> Rendering {
+    var rendering = objects(of: build)
+    let leftOut = build.plan?.leftOut ?? []
+    let gap = build.gap ?? leftOut.first(where: \.changesOthers)?.omission
+    for position in rendering.objects.indices {
+      rendering.objects[position].causes.formUnion(build.causes)
+      rendering.objects[position].gap = gap ?? rendering.objects[position].gap
     }
 
-    let error = survey.tree.file(at: file).forEachObject { node in
-      var object = RenderedObject(node.value, from: file)
-      object.causes.formUnion(causes)
-      rendering.objects.append(object)
+    // A part that is left out may be needed by any object of the build.
+    let causes = build.causes.union(build.parts.all)
+    rendering.trail.notes += leftOut.map { Note($0.omission, in: $0.file, causes: causes) }
+    rendering.trail.consumed = Set(build.parts.all)
+    rendering.trail.usedLinks = links(usedBy: build)
+    return rendering
+  }
+
+  private func objects(of build: Build) -> Rendering {
+    if let problems = build.plan?.problems, !problems.isEmpty {
+      return Rendering(trail: Trail(notes: problems.map { failure($0, of: build) }))
     }
-    if let error {
-      rendering.trail.notes.append(
-        Note(.failure, in: file, at: error.position, error.message, causes: causes))
+    guard demand.wants(build, in: index) else {
+      // Jsonnet is never rendered, and may hold rules for the input.
+      let programs = build.parts.resources.filter { $0.hasSuffix(".jsonnet") }
+      var skipped = rendering(ofFiles: programs, causes: build.causes)
+      skipped.trail.hasSkippedBuilds = true
+      return skipped
     }
+    guard let plan = build.plan else {
+      return rendering(ofFiles: build.parts.resources, causes: build.causes)
+    }
+
+    switch options.builds.objects(of: plan.input) {
+    case .success(let output):
+      return Rendering(objects: traced(plan.objects(from: output), of: build))
+    case .failure(.unavailable(let message)):
+      return Rendering(
+        trail: Trail(notes: [note(.outage, at: .file(build.root.path), message, of: build)]))
+    case .failure(.refused(let message)):
+      let problem = plan.problem(from: message)
+      return objectsAsFlux(of: build, after: problem) ?? unpatchedObjects(of: build, after: problem)
+        ?? Rendering(trail: Trail(notes: [failure(problem, of: build)]))
+    }
+  }
+
+  /// Returns the objects of some files as they are written.
+  private func rendering(ofFiles files: [String], causes: Set<String>) -> Rendering {
+    var rendering = Rendering()
+    for file in files {
+      let isEncrypted = survey.roles.isEncrypted(file)
+      if isEncrypted || file.hasSuffix(".jsonnet") {
+        let omission = Omission(isEncrypted ? .encryptedFile : .generator, survey.names[file])
+        rendering.trail.notes.append(Note(omission, in: file, causes: causes))
+        continue
+      }
+
+      let error = survey.tree.file(at: file).forEachObject { node in
+        var object = RenderedObject(node.value, from: file)
+        object.causes.formUnion(causes)
+        rendering.objects.append(object)
+      }
+      if let error {
+        let note = Note(.failure, in: file, at: error.position, error.message, causes: causes)
+        rendering.trail.notes.append(note)
+      }
+    }
+    return rendering
   }
 
   private func traced(_ objects: [RenderedObject], of build: Build) -> [RenderedObject] {
@@ -158,7 +152,7 @@ struct Renderer {
   // MARK: Failures
 
   /// Flux rewrites the kustomization at its path, and so drops the fields that kustomize refuses.
-  private func renderingAsFlux(_ build: Build, after problem: BuildPlan.Problem) -> Rendering? {
+  private func objectsAsFlux(of build: Build, after problem: BuildPlan.Problem) -> Rendering? {
     guard build.sync?.flux != nil, problem.file == build.root.path,
       let field = KustomizeError.unknownField(of: problem)
     else { return nil }
@@ -168,11 +162,27 @@ struct Renderer {
 
     var without = self.build(of: root, for: build.sync)
     without.causes = build.causes
-    without.gap = build.gap
-    var rendering = rendering(of: without)
+    var rendering = objects(of: without)
     let message = "Flux ignores the unknown field \(field), and kustomize refuses it"
     rendering.trail.notes.append(
       note(.warning, at: .file(problem.file, problem.position), message, of: build))
+    return rendering
+  }
+
+  /// A patch may fail only because a part was left out. Then no object gets its changes or a verdict.
+  private func unpatchedObjects(of build: Build, after problem: BuildPlan.Problem) -> Rendering? {
+    let leftOut = build.plan?.leftOut ?? []
+    guard let missing = leftOut.first(where: { KustomizeError.mayBeDue(to: $0, problem) }) else {
+      return nil
+    }
+    let files = build.parts.resources.filter { file in !leftOut.contains { $0.file == file } }
+    var rendering = rendering(ofFiles: files, causes: Set(build.parts.all))
+    for position in rendering.objects.indices {
+      rendering.objects[position].gap = missing.omission
+    }
+    if missing.changesOthers {
+      rendering.trail.notes.append(failure(problem, of: build).doubted(because: missing.omission))
+    }
     return rendering
   }
 

@@ -60,9 +60,11 @@ package struct RepositoryValidation {
     repository.complete(&findings)
     await addMissingObjects(of: repository, to: &findings)
 
+    // What was not read of the given manifests may be rules for the input.
+    let unread = (given?.skipped ?? []).compactMap(\.omission?.cause).filter(\.isUnreadInput)
     return Verdict(
       findings: findings, hasObjects: objectCount > 0 || findings.summary.failed > 0,
-      gaps: gaps.refused(among: Coverage(findings).causes),
+      gaps: gaps.refused(among: Coverage(findings).causes.union(unread)),
       lacksContext: gaps.failsOnUnchecked && !repository.unread.isEmpty)
   }
 

@@ -33,6 +33,8 @@ struct FileRoles {
     encryptionMarks.contains { bytes.starts(with: $0.utf8) }
   }
 
+  func isEncrypted(_ path: String) -> Bool { start(of: path).map(Self.isEncrypted) == true }
+
   /// Returns the folder of the Helm chart that a file is a template or a setting of.
   func chart(of file: String) -> String? {
     let parent = Paths.parent(of: file)
