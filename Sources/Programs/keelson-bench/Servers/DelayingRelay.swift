@@ -16,12 +16,18 @@ enum DelayingRelay {
           .channelInitializer { $0.pipeline.addHandler(Forwarder(to: client, delay: delay)) }
           .connect(host: "127.0.0.1", port: target)
           .flatMap { client.pipeline.addHandler(Forwarder(to: $0, delay: delay)) }
-          .flatMapError { error in
-            // A refusal takes a round trip too.
-            client.eventLoop.scheduleTask(in: delay * 2) { throw error }.futureResult
-          }
+          // A refusal takes a round trip too.
+          .recover { _ in hangUp(client, after: delay * 2) }
       }
       .bind(host: "127.0.0.1", port: port).get()
+  }
+
+  /// Shuts a connection down before closing it, because a member that was started just as it was
+  /// accepted has inherited its socket.
+  private static func hangUp(_ channel: any Channel, after delay: TimeAmount) {
+    channel.eventLoop.scheduleTask(in: delay) {
+      channel.close(mode: .output).whenComplete { _ in channel.close(promise: nil) }
+    }
   }
 
   /// It buffers what arrives within one delay, and what the receiver has not read, which Raft's flow
@@ -43,7 +49,7 @@ enum DelayingRelay {
     }
 
     func channelInactive(context: ChannelHandlerContext) {
-      context.eventLoop.scheduleTask(in: delay) { self.receiver.close(promise: nil) }
+      hangUp(receiver, after: delay)
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
