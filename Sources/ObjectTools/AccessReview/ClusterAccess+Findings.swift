@@ -17,13 +17,15 @@ extension ClusterAccess {
       escalations.append(
         Finding(
           check: .escalation, subject: chain.title, message: "can become cluster-admin",
-          chain: chain.steps, cause: chain.ownGrant.map { .subject(of: $0) }))
+          chain: chain.steps, grants: chain.ownRights,
+          cause: chain.ownGrant.map { .subject(of: $0) }))
     }
 
     var findings = Findings(unseen: unseen + inventory.unseen, isIncomplete: isIncomplete)
     let idle = partsWithoutEffect(grants, await kinds())
     findings.open =
-      escalations.sorted { $0.subject < $1.subject } + grants.compactMap(publicGrant) + wildcards
+      escalations.sorted { $0.subject < $1.subject } + grants.compactMap(publicGrant)
+      + wildcards(grants)
       + danglingBindings(grants, inventory) + idle
     if etcd?.isEnabled == false {
       findings.notes.append(
@@ -42,15 +44,16 @@ extension ClusterAccess {
       ("anonymous users", UserInfo.anonymous), ("all users", UserInfo("", groups: [])),
       ("all service accounts", UserInfo("", groups: ["system:serviceaccounts"])),
     ]
-    guard let (audience, user) = audiences.first(where: { grant.subject.includes($0.1) }),
-      let rule = grant.rules?.first(where: {
-        !Self.isDefault($0, in: Self.defaults.rules(for: user, in: "").rules)
-      })
-    else { return nil }
+    guard let (audience, user) = audiences.first(where: { grant.subject.includes($0.1) }) else {
+      return nil
+    }
+    let defaults = Self.defaults.rules(for: user, in: "").rules
+    let rules = (grant.rules ?? []).filter { !Self.isDefault($0, in: defaults) }
+    guard let rule = rules.first else { return nil }
     return Finding(
       check: .public, subject: grant.bindingTitle,
       message: "gives \(grant.roleTitle) to \(audience): \(rule.summary)",
-      cause: .subject(of: grant))
+      grants: rules.map(\.summary), cause: .subject(of: grant))
   }
 
   private static func isDefault(_ rule: PolicyRule, in defaults: [PolicyRule]) -> Bool {
@@ -62,8 +65,9 @@ extension ClusterAccess {
       }) ?? false
   }
 
-  private var wildcards: [Finding] {
-    roleNames.flatMap { id -> [Finding] in
+  private func wildcards(_ grants: [RoleGrant]) -> [Finding] {
+    let bound = Dictionary(grouping: grants, by: \.roleName)
+    return roleNames.flatMap { id -> [Finding] in
       guard let role = roles[id] else { return [] }
       // An inherited rule is reported for the role that it comes from.
       let inherited = inheritedRules(of: id)
@@ -79,6 +83,7 @@ extension ClusterAccess {
       }.map {
         Finding(
           check: .wildcard, subject: title, message: "allows \($0.summary)",
+          grants: (bound[id] ?? []).map { "\($0.subject.title), by \($0.bindingTitle)" },
           cause: .rule($0, ofRole: title))
       }
     }

@@ -9,6 +9,9 @@ private struct AcceptedEntry {
   let subject: ByteString
   /// Nil for all findings of that check and subject.
   let message: ByteString?
+  /// With a message, the only rights that the finding may rest on, and its only clusters.
+  let grants: [ByteString]
+  let clusters: [ByteString]
   /// Nil for an entry of the baseline, which no user has judged.
   let reason: ByteString?
 
@@ -30,11 +33,14 @@ private struct AcceptedEntry {
     self.check = check
     subject = fields.string("subject")
     message = fields["message"]?.string
+    grants = fields.list("grants").compactMap(\.string)
+    clusters = fields.list("clusters").compactMap(\.string)
     reason = fields["reason"]?.string
 
+    let lists = message == nil ? 0 : [grants, clusters].count { !$0.isEmpty }
     let details = [message, reason].compactMap(\.self)
     guard !subject.isEmpty, !details.isEmpty, !details.contains(""),
-      fields.object?.members.count == 2 + details.count
+      fields.object?.members.count == 2 + details.count + lists
     else { return nil }
   }
 
@@ -42,12 +48,23 @@ private struct AcceptedEntry {
     check = finding.check
     subject = finding.subject
     message = finding.message
+    grants = finding.grants
+    clusters = finding.clusterIDs
     reason = nil
+  }
+
+  func covers(_ finding: Finding) -> Bool {
+    guard let message else { return finding.check == check }
+    return finding.check == check && finding.message == message
+      && finding.grants.allSatisfy(grants.contains)
+      && finding.clusterIDs.allSatisfy(clusters.contains)
   }
 
   var value: Value {
     Value.object(["check": .string(check.rawValue), "subject": .string(subject)])
       .with("message", message.map(Value.string)).with("reason", reason.map(Value.string))
+      .with("grants", grants.isEmpty ? nil : Value(strings: grants))
+      .with("clusters", clusters.isEmpty ? nil : Value(strings: clusters))
   }
 }
 
@@ -99,9 +116,7 @@ extension Findings {
     let bySubject = Dictionary(grouping: open.indices) { open[$0].subject }
     var unmatched: [Int] = []
     for (number, entry) in entries.enumerated() {
-      let matches = (bySubject[entry.subject] ?? []).filter {
-        open[$0].check == entry.check && [nil, open[$0].message].contains(entry.message)
-      }
+      let matches = (bySubject[entry.subject] ?? []).filter { entry.covers(open[$0]) }
       for index in matches {
         open[index].reason = entry.reason ?? open[index].reason ?? "It is part of the baseline."
       }

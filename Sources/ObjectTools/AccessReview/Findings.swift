@@ -19,6 +19,8 @@ package struct Finding {
   var subject: ByteString
   var message: ByteString
   var chain: [Chain.Link] = []
+  /// The rights that it rests on, if its message does not name them all. A baseline records them.
+  var grants: [ByteString] = []
   var cause: Cause?
   /// The place of the cause in the manifests, or that of a stale entry in its file.
   var location: (file: ByteString, position: Position)?
@@ -28,6 +30,8 @@ package struct Finding {
   var reason: ByteString?
   /// The clusters that have it, if the input has several.
   var clusters: [ByteString] = []
+  /// The clusters of Flux or Argo CD that have it, by names that do not depend on the command line.
+  var clusterIDs: [ByteString] = []
 
   var severity: Severity {
     switch check {
@@ -82,6 +86,14 @@ package struct Findings {
     open.contains { Finding.Severity.allCases.drop { $0 != threshold }.contains($0.severity) }
   }
 
+  package mutating func add(note: ByteString) { notes.append(note) }
+
+  package mutating func assign(toCluster identifier: ByteString) {
+    for index in open.indices {
+      open[index].clusterIDs = [identifier]
+    }
+  }
+
   /// Drops the findings about missing roles and accounts, for input that is only part of a cluster.
   package mutating func dropMissingReferences() {
     open.removeAll { $0.check == .missingRole || $0.check == .missingAccount }
@@ -128,6 +140,7 @@ extension Findings {
       for var finding in findings.open {
         finding.subject = reworded(finding.subject)
         finding.message = reworded(finding.message)
+        finding.grants = finding.grants.map(reworded)
         for (number, step) in finding.chain.enumerated() {
           finding.chain[number].text = reworded(step.text)
           finding.chain[number].evidence = step.evidence.map(reworded)
@@ -137,6 +150,8 @@ extension Findings {
         let index = indexes[finding.text] ?? open.count
         if indexes.updateValue(index, forKey: finding.text) == nil { open.append(finding) }
         open[index].charts += charts.filter { !open[index].charts.contains($0) }
+        open[index].grants += finding.grants.filter { !open[index].grants.contains($0) }
+        open[index].clusterIDs += finding.clusterIDs.filter { !open[index].clusterIDs.contains($0) }
         if parts.count > 1 { open[index].clusters.append(cluster) }
       }
     }

@@ -27,13 +27,35 @@ struct AcceptedFindingsTests {
     #expect(later.report.notes.last?.contains("that are gone: 1") == true)
   }
 
+  @Test(
+    "does not cover other rights behind the same words",
+    arguments: [
+      [
+        "{grants: {'system:anonymous': [get namespaces]}}",
+        "{grants: {'system:anonymous': [get namespaces, delete services]}}",
+      ],
+      ["{grants: {ann: [create pods/exec]}}", "{grants: {ann: [get nodes/proxy]}}"],
+    ] as [[ByteString]])
+  func otherRights(clusters: [ByteString]) async throws {
+    var first = try await ReviewCase(fields: parse(clusters[0])).access().findings()
+    var same = first
+    let baseline = try first.acceptAll(replacing: nil)
+    try same.accept(baseline, named: "accepted.yaml", nil)
+    #expect(!same.reach(.low))
+
+    var later = try await ReviewCase(fields: parse(clusters[1])).access().findings()
+    try later.accept(baseline, named: "accepted.yaml", nil)
+    #expect(later.reach(.high))
+  }
+
   @Test("keeps the reasons that still apply, and drops the other entries")
   func update() async throws {
+    let holder: ByteString = "grants: ['User ann, by ClusterRoleBinding ann']"
     let kept: ByteString =
-      "{check: wildcard, subject: ClusterRole ann, message: allows * configmaps, reason: Its own.}"
+      "{check: wildcard, subject: ClusterRole ann, message: allows * configmaps, \(holder), reason: Its own.}"
     let earlier = try parse("{accepted: [\(kept), {check: public, subject: gone, reason: Old.}]}")
     let added: ByteString =
-      "{check: wildcard, subject: ClusterRole ann, message: allows * services}"
+      "{check: wildcard, subject: ClusterRole ann, message: allows * services, \(holder)}"
 
     var present = try await findings("configmaps", "services")
     #expect(try present.acceptAll(replacing: earlier) == parse("{accepted: [\(kept), \(added)]}"))
