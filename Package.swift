@@ -452,7 +452,8 @@ let package = Package(
     module(
       "Adapters/ManifestRepositories",
       [
-        "APIMachinery", "Descriptors", "Documents", "FieldManager", "Kinds", "LinuxEnvironment",
+        "APIMachinery", "CEL", "Descriptors", "Documents", "FieldManager", "Kinds",
+        "LinuxEnvironment",
         "ManifestFolders", "Manifests", "Primitives", "Serialization",
       ]),
     module(

@@ -35,6 +35,14 @@ struct ArgoRuleTests {
     ])
   }
 
+  @Test("it reads its own settings, and objects that only kustomize would drop")
+  func plainFolder() async throws {
+    try await Sample([
+      "cluster/a.yaml": application("shop", "shop"), "shop/.argocd-source.yaml": "kustomize: [",
+      "shop/a.yaml": configMap("A, annotations: {config.kubernetes.io/local-config: 'true'}"),
+    ]).expectErrors(["shop/.argocd-source.yaml": ":", "shop/a.yaml": "metadata.name"])
+  }
+
   @Test("the value files of a chart")
   func valueFiles() async throws {
     let sample = Sample([

@@ -86,6 +86,23 @@ struct FluxRuleTests {
       .expectErrors(["cluster/apps.yaml": "local and relative"])
   }
 
+  @Test("the expressions of health checks must parse")
+  func healthExpressions() async throws {
+    let sample = Sample(["shop/a.yaml": configMap("a")])
+    func check(_ expression: String) -> Sample {
+      sample.bootstrap(
+        flux(
+          "shop", "shop",
+          "healthCheckExprs: [{apiVersion: v1, kind: Pod, current: \"\(expression)\"}]"))
+    }
+    try await check(
+      "status.conditions.filter(e, e.type == 'Ready').all(e, e.?status.orValue('') == 'True')"
+    ).expectClean()
+    try await check("status.phase ==").expectErrors([
+      "cluster/apps.yaml": "cannot parse the expression"
+    ])
+  }
+
   @Test("an encrypted Secret needs decryption")
   func decryption() async throws {
     let secret = object(

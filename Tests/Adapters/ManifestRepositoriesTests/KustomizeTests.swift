@@ -189,7 +189,7 @@ struct KustomizeTests {
     #expect(try await sample.check(["a.yaml"]).errors.first?.contains("metadata.name") == true)
   }
 
-  @Test("a part that is left out excuses only its patches, and leaves their objects unchecked")
+  @Test("a part that is left out excuses only the patches for it")
   func leftOut() async throws {
     let chart = "helmCharts: [{name: shop}], resources: [../own.yaml]"
     let outcome = try await Sample(
@@ -199,8 +199,31 @@ struct KustomizeTests {
         "patched/kustomization.yaml": "{\(chart), patches: [\(patch(pod("of-the-chart")))]}",
       ]
     ).expectErrors(["typo/kustomization.yaml": "namespaze"])
-    #expect(outcome.valid.isEmpty)
-    #expect(outcome.subjects(.uncertain) == ["v1/ConfigMap"])
+    #expect(outcome.valid == ["configmap/own"])
+  }
+
+  @Test(
+    "the own objects beside a remote base get their patches and a verdict, or fail a strict run")
+  func besideRemoteBase() async throws {
+    let start = "resources: [a.yaml, 'https://example.test/base']"
+    let sample = Sample(
+      .kustomize,
+      [
+        "a.yaml": pod("a.b"),
+        "patches.yaml": pod("far") + object("v1", "Pod", "a.b", "spec: {dnsPolicy: Nope}"),
+      ])
+    for patches in ["patches: [{path: patches.yaml}]", "patchesStrategicMerge: [patches.yaml]"] {
+      sample.write(["kustomization.yaml": "{\(start), namePrefix: new-, \(patches)}"])
+      try await sample.expectErrors(["patches.yaml": "Nope"], .exclude("https://*"))
+    }
+
+    sample.tree["patches.yaml"] = nil
+    sample.write([
+      "kustomization.yaml": "{\(start), configMapGenerator: [{name: far, behavior: merge}]}"
+    ])
+    try await sample.expectPass(.exclude("https://*"))
+    #expect(
+      try await sample.check(.exclude("https://*"), .failOnUnchecked).verdict.gaps == [.unpatched])
   }
 
   @Test("a patch may need what a remote one adds")
@@ -404,7 +427,7 @@ struct KustomizeTests {
         "kustomization.yaml": "{resources: [a.yaml], patches: [{path: b.yaml}]}",
         "a.yaml": pod("a"), "b.yaml": "\0GITCRYPT\0\u{1}",
       ]
-    ).expectPass(.failOnUnchecked)
-    #expect(outcome.causes == [.encryptedFile, .uncertain])
+    ).expectPass()
+    #expect(outcome.causes == [.encryptedFile, .unpatched])
   }
 }

@@ -263,7 +263,6 @@ struct UncheckedTests {
     let files = ["shop/a.yaml": configMap("a"), "shop/secret.yaml": "\0GITCRYPT\0\u{1}"]
     let appliers = [
       ["shop/kustomization.yaml": "resources: [a.yaml, secret.yaml]"],
-      ["cluster/a.yaml": flux("shop", "shop")],
       ["cluster/a.yaml": application("shop", "shop")],
     ]
     for applier in appliers {
@@ -272,6 +271,9 @@ struct UncheckedTests {
       #expect(outcome.valid == ["configmap/a"])
       #expect(outcome.causes == [.encryptedFile])
     }
+    try await Sample(files).bootstrap(flux("shop", "shop")).expectErrors([
+      "shop/secret.yaml": "Flux decrypts only SOPS"
+    ])
   }
 
   @Test(
@@ -322,8 +324,9 @@ struct UncheckedTests {
       "cluster/a.yaml": application("shop", "shop"),
       "shop/a.yaml": "# +argocd:skip-file-rendering\n" + pod("a", in: "default", "dnsPolicy: Nope"),
     ])
-    #expect(try await sample.expectPass().subjects(.otherSource) == ["./shop/a.yaml"])
-    try await sample.expectErrors(["shop/a.yaml": "Nope"], in: ["shop/a.yaml"])
+    for path in [".", "shop/a.yaml"] {
+      #expect(try await sample.expectPass(in: [path]).subjects(.otherTool).count == 1)
+    }
     sample.write(["cluster/a.yaml": flux("shop", "shop")])
     try await sample.expectErrors(["shop/a.yaml": "Nope"])
   }
@@ -392,6 +395,26 @@ struct UncheckedTests {
       "app/kustomization.yaml": "resources: [order.yaml]", "app/order.yaml": order("a", "size: 1"),
     ]).expectErrors(["app/order.yaml": "string", "pod.yaml": "denied"], .with("../old.yaml"))
     #expect(outcome.warns("applied only to its own objects"))
+  }
+
+  @Test("a CRD that no cluster applies does not rule out another version")
+  func outdatedCRD() async throws {
+    let sample = Sample([
+      "archive/crd.yaml": orders(schema: "properties: {size: {type: integer}}"),
+      "shop/a.yaml": order("a", in: "default", "size: big"),
+    ]).bootstrap(flux("shop", "shop"))
+    try await sample.expectErrors(["shop/a.yaml": "size"])
+    sample.write(["shop/a.yaml": object("example.test/v2", "Order", "a", in: "default")])
+    #expect(
+      try await sample.expectPass().subjects(.missingSchema).contains("example.test/v2/Order"))
+  }
+
+  @Test("a manifest may begin with long comments")
+  func longComments() async throws {
+    let comments = String(
+      repeating: "# " + String(repeating: "a", count: 1_021) + "\n", count: 1_025)
+    try await Sample(["a.yaml": comments + configMap("A")]).expectErrors(["a.yaml": "metadata.name"]
+    )
   }
 
   @Test("a release lacks what later ones added")

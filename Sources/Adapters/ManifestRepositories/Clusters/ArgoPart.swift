@@ -46,7 +46,9 @@ struct ArgoPart {
       roots: origins.flatMap(\.roots), isRemote: origins.contains(where: \.isRemote),
       hasFailures: origins.contains(where: \.hasFailures))
     let whole = Cluster(
-      name: "\(clusters[0].name) and \(others)", objects: clusters.flatMap(\.objects),
+      name: "\(clusters[0].name) and \(others)",
+      identifier: clusters.map(\.identifier).first { !$0.isEmpty } ?? "",
+      objects: clusters.flatMap(\.objects),
       namespaces: clusters.flatMap(\.namespaces), isDeclared: true, origin: origin)
     return [ArgoPart(cluster: whole, applications: Set(together.flatMap(\.applications)))]
       + separate

@@ -17,6 +17,8 @@ struct Cluster {
   }
 
   var name: ByteString
+  /// A name that does not depend on the working folder, or on how the input is named.
+  var identifier: ByteString = ""
   var objects: [RenderedObject] = []
   /// The Namespaces that Argo CD creates, unless a manifest does.
   var namespaces: [ManagedNamespace] = []

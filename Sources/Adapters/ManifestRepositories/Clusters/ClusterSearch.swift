@@ -198,6 +198,11 @@ struct ClusterSearch {
     survey.names[folder] + (destination.isEmpty ? "" : " to \(destination)")
   }
 
+  private func identifier(at folder: String, for destination: ByteString) -> ByteString {
+    let path = ByteString(Paths.relative(folder, to: survey.checkout.root))
+    return destination.isEmpty ? path : "\(path) to \(destination)"
+  }
+
   /// - Parameter first: what was applied by hand.
   private mutating func add(_ walk: ClusterWalk, at folder: String, after first: Renderer.Rendering)
   {
@@ -233,7 +238,8 @@ struct ClusterSearch {
 
     for (destination, objects) in objects.sorted(by: { $0.key < $1.key }) {
       var cluster = Cluster(
-        name: name(at: folder, for: destination), objects: objects,
+        name: name(at: folder, for: destination),
+        identifier: identifier(at: folder, for: destination), objects: objects,
         namespaces: walk.namespaces[destination] ?? [],
         isDeclared: isSwitchedOn && !walk.objects.isEmpty)
       if walk.role == .root, cluster.isDeclared {

@@ -21,6 +21,9 @@ struct SyncFolder {
   /// The files that Argo CD leaves out because of a directive in them.
   private(set) var skippedFiles: [String] = []
 
+  /// The files with settings for Argo CD that cannot be parsed.
+  private(set) var brokenOverrides: [(file: String, error: SyntaxError)] = []
+
   private let survey: Survey
 
   /// - Parameter source: which files reach Flux.
@@ -89,12 +92,10 @@ struct SyncFolder {
     return Kustomization(listing: entries, in: path, for: sync.object.origin)
   }
 
-  /// Whether kustomize accepts a file, but takes no object from it.
+  /// Whether a file has only comments and empty documents.
   private func holdsNothing(_ file: String) -> Bool {
     var holdsDocument = false
-    let error = tree.file(at: file).forEachObject {
-      holdsDocument = holdsDocument || !FileRoles.isLocalConfiguration($0)
-    }
+    let error = tree.file(at: file).forEachObject { _ in holdsDocument = true }
     return error == nil && !holdsDocument
   }
 
@@ -107,7 +108,12 @@ struct SyncFolder {
       let file = "\(path)/\(name)"
       guard tree.isFile(file) else { continue }
       object.causes.insert(file)
-      source = source.overridden(by: tree.documents(in: file).first?.value.object ?? .init())
+      var settings: Value?
+      let error = tree.file(at: file).forEachObject { settings = settings ?? $0.value }
+      if error != nil || settings != nil && settings?.object == nil {
+        brokenOverrides.append((file, error ?? SyntaxError(.start, "Argo CD needs a map")))
+      }
+      source = source.overridden(by: settings?.object ?? .init())
     }
     sync = Sync(object, .argo(application, source))
 

@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonCEL
 internal import KeelsonDocuments
 internal import KeelsonManifests
 internal import KeelsonPrimitives
@@ -29,7 +30,9 @@ struct SyncRules {
   /// - Parameter files: those that Flux's source has; nil for an archive whose contents are not known.
   func check(_ folder: SyncFolder, in files: SourceFiles?) -> [Note] {
     switch sync.tool {
-    case .flux(let settings): checkComponents(of: settings) + checkAsFlux(folder, in: files)
+    case .flux(let settings):
+      checkComponents(of: settings) + checkExpressions(of: settings)
+        + checkAsFlux(folder, in: files)
     case .argo(_, let source): check(source, in: folder.path) + checkAsArgo(folder)
     }
   }
@@ -41,9 +44,26 @@ struct SyncRules {
     }
   }
 
+  /// Flux only parses them, because it does not know the types of their objects.
+  private func checkExpressions(of settings: FluxKustomization) -> [Note] {
+    settings.healthExpressions.compactMap { field, source in
+      do throws(ExpressionIssues) {
+        _ = try Expression(source, checking: .none)
+        return nil
+      } catch {
+        return rejection(at: field, "Flux cannot parse the expression: \(error.issues[0].message)")
+      }
+    }
+  }
+
   private func checkAsFlux(_ folder: SyncFolder, in files: SourceFiles?) -> [Note] {
     guard let root = folder.root else { return [] }
     var notes = files == nil ? [] : stray(folder, "Flux", remedy: "list it in .sourceignore")
+
+    let parts = files == nil ? [] : index.parts(of: root).all
+    notes += parts.filter(survey.roles.isEncrypted).filter { !isGeneratorInput($0, of: root) }.map {
+      rejection(in: $0, "it is encrypted, but Flux decrypts only SOPS for \(sync.title)")
+    }
 
     func reasonForAbsence(of path: String) -> ByteString? {
       guard survey.checkout.isGit else { return nil }
@@ -64,6 +84,11 @@ struct SyncRules {
       notes.append(rejection(in: source.path, at: position ?? .start, message))
     }
     return notes + checkEntries(of: root) { path, _ in reasonForAbsence(of: path) }
+  }
+
+  /// Whether a file becomes the data of a ConfigMap or a Secret as it is.
+  private func isGeneratorInput(_ file: String, of root: Kustomization) -> Bool {
+    kustomizations(of: root).flatMap(index.references).contains { $0 == (file, .keyedFile) }
   }
 
   private func check(_ source: ArgoSource, in folder: String) -> [Note] {
@@ -105,7 +130,11 @@ struct SyncRules {
   }
 
   private func checkAsArgo(_ folder: SyncFolder) -> [Note] {
-    let notes = stray(folder, "Argo CD", remedy: "list it in directory.exclude")
+    let notes =
+      stray(folder, "Argo CD", remedy: "list it in directory.exclude")
+      + folder.brokenOverrides.map {
+        rejection(in: $0.file, at: $0.error.position, $0.error.message)
+      }
     guard survey.toolSettings.restrictsLoading, case .kustomize(let root) = folder.method else {
       return notes
     }

@@ -151,8 +151,8 @@ struct UnappliedInput {
       var omission = survey.roles.omission(of: path, isNamed: isNamed)
       // A file that is named outside any repository is meant to be a manifest.
       if isNamed, !hasSurroundings, omission?.cause != .encryptedFile { omission = nil }
-      if omission == nil, !isNamed, trail.skippedByArgo.contains(path) {
-        omission = Omission(.otherSource, survey.names[path])
+      if omission == nil, trail.skippedByArgo.contains(path) {
+        omission = Omission(.otherTool, survey.names[path])
       }
 
       if omission == nil {

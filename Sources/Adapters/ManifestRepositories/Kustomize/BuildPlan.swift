@@ -50,20 +50,23 @@ struct BuildPlan {
   private let index: FileIndex
   private let remotes: Remotes
   private let builds: Builds
+  private let incomplete: Set<String>
   private var copiedFolders: [String: (name: String, size: Size)] = [:]
   /// The folders that are being copied, outermost first.
   private var including: [String]
   private var size = Size()
 
   /// - Parameter builds: builds the folders that hold the configurations of plugins.
+  /// - Parameter incomplete: the files that are known to lack objects. Patches above them may miss.
   init(
     of root: Kustomization, in index: FileIndex, _ remotes: Remotes, _ builds: Builds,
-    within folders: [String] = []
+    within folders: [String] = [], lacking incomplete: Set<String> = []
   ) {
     self.root = root
     self.index = index
     self.remotes = remotes
     self.builds = builds
+    self.incomplete = incomplete
     including = folders
 
     var traced = root
@@ -124,7 +127,10 @@ struct BuildPlan {
     including.append(source.folder)
     defer { including.removeLast() }
 
-    var content = source.content
+    let mayMiss =
+      !incomplete.isEmpty
+      && (source.isComponent || !incomplete.isDisjoint(with: index.parts(of: source).all))
+    var content = mayMiss ? source.withOptionalPatches(in: index).content : source.content
     for field: ByteString in ["helmCharts", "helmChartInflationGenerator"]
     where !content.list(field).isEmpty {
       leaveOut(.generator, "\(field)", of: source, as: .generator)

@@ -23,10 +23,13 @@ struct Renderer {
   // MARK: Preparing
 
   /// Prepares a run of kustomize.
-  func build(of root: Kustomization, for sync: Sync? = nil) -> Build {
+  /// - Parameter incomplete: the files that lack objects, so that patches may have no target.
+  func build(of root: Kustomization, for sync: Sync? = nil, lacking incomplete: Set<String> = [])
+    -> Build
+  {
     let remotes = BuildPlan.Remotes(
       areFetched: options.fetchesRemoteBases, excluded: options.search.excluded)
-    let plan = BuildPlan(of: root, in: index, remotes, options.builds)
+    let plan = BuildPlan(of: root, in: index, remotes, options.builds, lacking: incomplete)
     return build(root, plan, for: sync)
   }
 
@@ -169,12 +172,20 @@ struct Renderer {
     return rendering
   }
 
-  /// A patch may fail only because a part was left out. Then no object gets its changes or a verdict.
+  /// A patch may fail only because a part was left out. If the build cannot do without such patches,
+  /// no object gets its changes or a verdict.
   private func unpatchedObjects(of build: Build, after problem: BuildPlan.Problem) -> Rendering? {
     let leftOut = build.plan?.leftOut ?? []
     guard let missing = leftOut.first(where: { KustomizeError.mayBeDue(to: $0, problem) }) else {
       return nil
     }
+    if let plan = self.build(of: build.root, for: build.sync, lacking: Set(leftOut.map(\.file)))
+      .plan,
+      plan.problems.isEmpty, case .success(let output) = options.builds.objects(of: plan.input)
+    {
+      return Rendering(objects: traced(plan.objects(from: output), of: build))
+    }
+
     let files = build.parts.resources.filter { file in !leftOut.contains { $0.file == file } }
     var rendering = rendering(ofFiles: files, causes: Set(build.parts.all))
     for position in rendering.objects.indices {

@@ -78,10 +78,13 @@ extension Repository {
     for file in files {
       let object = rendered[file]?.value ?? .null
       let kind: ByteString = "\(object.string("apiVersion"))/\(object.string("kind"))"
+      // Accepting that a part is left out does not accept that the repository's own objects are.
+      let isUnpatched = rendered[file]?.gap.map { ![.unmodelled, .switchedOff].contains($0.cause) }
+      let cause: Omission.Cause = isUnpatched == true ? .unpatched : .uncertain
       var notice = ManifestError(
-        file: file, position: .start, message: "skipped: \(Omission.Cause.uncertain.title): \(kind)"
+        file: file, position: .start, message: "skipped: \(cause.title): \(kind)"
       )
-      notice.omission = Omission(.uncertain, kind)
+      notice.omission = Omission(cause, kind)
       findings.skipped.append(notice)
     }
     findings.summary.skipped += files.count

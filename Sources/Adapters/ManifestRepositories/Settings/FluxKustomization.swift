@@ -28,6 +28,8 @@ struct FluxKustomization {
   let serviceAccount: ByteString
   /// The `readyExpr` of its dependencies, which decide whether they have to be ready.
   let readyExpressions: [ByteString]
+  /// The CEL expressions that tell when its objects are ready.
+  let healthExpressions: [(field: ByteString, source: ByteString)]
   /// The fields that may change its objects, and that are not evaluated.
   let unmodelled: [ByteString]
 
@@ -48,7 +50,7 @@ struct FluxKustomization {
     // These say when Flux applies and deletes, and how it watches the result.
     spec.ignore(
       "interval", "retryInterval", "timeout", "suspend", "prune", "deletionPolicy", "force",
-      "healthChecks", "healthCheckExprs", "ignore", "validation")
+      "healthChecks", "ignore", "validation")
 
     path = spec.string("path")
     source = spec.nested("sourceRef") { reference in
@@ -84,6 +86,12 @@ struct FluxKustomization {
       dependency.ignore("name", "namespace")
       return dependency.string("readyExpr")
     }
+    healthExpressions = spec.each("healthCheckExprs") { check in
+      check.ignore("apiVersion", "kind")
+      return (["current", "inProgress", "failed"] as [ByteString]).map {
+        (field: check.path + "." + $0, source: check.string($0))
+      }
+    }.joined().filter { !$0.source.isEmpty }
     unmodelled = spec.unread
   }
 

@@ -27,6 +27,8 @@ struct FileRoles {
     "-----BEGIN AGE ENCRYPTED FILE-----", "-----BEGIN PGP MESSAGE-----",
   ]
 
+  private static let startBytes = 1 << 20
+
   private static let objectFields: Set<ByteString> = ["apiversion", "kind", "metadata", "spec"]
 
   static func isEncrypted(_ bytes: Bytes) -> Bool {
@@ -51,7 +53,8 @@ struct FileRoles {
     let name = ByteString(Paths.relative(path, to: checkout.root))
     if Self.isEncrypted(start) { return Omission(.encryptedFile, name) }
     if valueFiles.contains(path) { return Omission(.otherTool, name) }
-    let holdsObjects = Self.holdsObjects(start, isNamed: isNamed)
+    let holdsObjects = Self.holdsObjects(
+      start, isNamed: isNamed, besides: Self.isLocalConfiguration)
     guard let chart = chart(of: path) else {
       return holdsObjects ? nil : Omission(.otherTool, name)
     }
@@ -65,27 +68,33 @@ struct FileRoles {
   /// Whether a file is meant to hold objects, wherever it lies. An encrypted one may.
   func mayHoldObjects(_ path: String) -> Bool {
     guard let start = start(of: path) else { return true }
-    return Self.isEncrypted(start) || Self.holdsObjects(start, isNamed: false)
+    return Self.isEncrypted(start) || Self.holdsObjects(start, isNamed: false) { _ in false }
   }
 
   private func start(of path: String) -> Bytes? {
-    tree.isFile(path) ? try? tree.file(at: path).open().read(upTo: 1 << 20) : nil
+    tree.isFile(path) ? try? tree.file(at: path).open().read(upTo: Self.startBytes) : nil
   }
 
   /// A manifest with a mistake still has some fields of an object.
-  private static func holdsObjects(_ start: Bytes, isNamed: Bool) -> Bool {
+  private static func holdsObjects(
+    _ start: Bytes, isNamed: Bool, besides isIgnored: (SourceNode) -> Bool
+  ) -> Bool {
     var holdsObject = false
     var holdsOther = false
     let error = LoadedFile(name: "", bytes: start).forEachObject { document in
       // A bare list of objects may as well be a patch, or the values of a chart.
       let candidates = isNamed ? document.elements ?? [document] : [document]
-      if candidates.contains(where: resemblesObject), !configuresTool(document) {
+      if candidates.contains(where: resemblesObject), !configuresTool(document),
+        !isIgnored(document)
+      {
         holdsObject = true
       } else {
         holdsOther = true
       }
     }
-    if holdsObject || error == nil { return holdsObject }
+    // The first document may begin after the part that was read.
+    if holdsObject || !holdsOther && start.count == startBytes { return true }
+    if error == nil { return false }
 
     let text = "\n" + ByteString(decoding: start)
     return text.contains(holdsOther ? "\napiVersion:" : "apiVersion")
@@ -99,7 +108,7 @@ struct FileRoles {
   }
 
   /// Whether kustomize leaves a document out of its output.
-  static func isLocalConfiguration(_ document: SourceNode) -> Bool {
+  private static func isLocalConfiguration(_ document: SourceNode) -> Bool {
     document["metadata"]?["annotations"]?["config.kubernetes.io/local-config"]?.string == "true"
   }
 
@@ -111,6 +120,6 @@ struct FileRoles {
     // With a spec, it is a Flux Kustomization that has the wrong apiVersion.
     if document["kind"]?.string == "Kustomization", document["spec"] != nil { return false }
     let isKubeconfig = apiVersion == "v1" && document["kind"]?.string == "Config"
-    return toolGroups.contains(group) || isKubeconfig || isLocalConfiguration(document)
+    return toolGroups.contains(group) || isKubeconfig
   }
 }

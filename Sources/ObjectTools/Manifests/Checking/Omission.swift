@@ -12,6 +12,7 @@ package struct Omission: Hashable, Sendable {
     case unknownValue = "unknown-value"
     case encrypted
     case uncertain
+    case unpatched
     case requested
     case unmodelled = "unmodelled-setting"
     case serviceAccount = "service-account"
@@ -32,7 +33,7 @@ package struct Omission: Hashable, Sendable {
 
     /// Whether it is about one object, as opposed to a field, or a file with any number of them.
     var isAboutObject: Bool {
-      [.missingSchema, .unknownValue, .encrypted, .uncertain, .requested].contains(self)
+      [.missingSchema, .unknownValue, .encrypted, .uncertain, .unpatched, .requested].contains(self)
     }
 
     /// Whether the repository has unchecked objects because of it, and the user did not ask for that.
@@ -40,7 +41,7 @@ package struct Omission: Hashable, Sendable {
       [
         .missingSchema, .unlistedField, .unusableConstraint, .unknownValue, .encrypted, .remoteBase,
         .generator, .subfolder, .applicationSet, .artifact, .unmodelled, .serviceAccount,
-        .unrenderedChart, .chart,
+        .unrenderedChart, .chart, .unpatched,
       ].contains(self)
     }
 
@@ -56,6 +57,7 @@ package struct Omission: Hashable, Sendable {
       case .encrypted: "Objects in which SOPS has encrypted more than the values of a Secret"
       case .requested: "Objects that --skip names"
       case .uncertain: "Objects whose result depends on something else in this list"
+      case .unpatched: "Objects that a part of their kustomization may change, which was left out"
       case .unmodelled: "Settings of Flux or Argo CD that are not evaluated"
       case .serviceAccount: "The rights of service accounts that apply objects"
       case .remoteBase: "Remote bases"
@@ -86,7 +88,7 @@ package struct Omission: Hashable, Sendable {
       case .applicationSet:
         "save the output of argocd appset generate -o yaml beside the set, and --exclude the set"
       case .artifact: "check the artifact's files with flux build, and --exclude its Kustomization"
-      case .uncertain: "their errors are only warnings"
+      case .uncertain, .unpatched: "their errors are only warnings"
       case .unmodelled: "check their objects with flux build or argocd app manifests"
       case .serviceAccount: "check them with kubectl auth can-i"
       case .remoteBase: "give --fetch-remote-bases, or name their URLs with --exclude"

@@ -38,6 +38,25 @@ package struct ManifestValidation {
       let group = ResourceTable.groupAndVersion(kind.apiVersion).group
       return table.lacksCRD(for: kind) && unserved[group]?.contains(kind.kind.lowercased()) != true
     }
+
+    /// Returns the kinds without those of which a cluster uses another version. Their CRDs are in
+    /// files that it does not apply, and may be those of an older release.
+    func fitting(_ cluster: ClusterManifests, besides builtIn: ResourceTable) -> KnownKinds {
+      guard table.types.count > builtIn.types.count else { return self }
+      let unknown = cluster.customKinds().filter {
+        table.type(apiVersion: $0.apiVersion, kind: $0.kind) == nil
+      }
+      let others = Set(
+        unknown.map { [ResourceTable.groupAndVersion($0.apiVersion).group, $0.kind] })
+      let isOutdated: (ResourceType) -> Bool = { others.contains([$0.group, $0.kind]) }
+      guard table.types.contains(where: isOutdated) else { return self }
+
+      var result = KnownKinds(table: builtIn, unserved: unserved)
+      for type in table.types where type.isCustom && !isOutdated(type) {
+        _ = result.table.define(type)
+      }
+      return result
+    }
   }
 
   /// Returns the schema of a kind that has no CRD, or nil if there is none.
@@ -89,6 +108,7 @@ package struct ManifestValidation {
     if clusters.contains(where: \.hasJobObjects) {
       for crd in JobManifests.crds { shared.table.define(crd) }
     }
+    let builtIn = shared.table
     var everywhere = shared
     let undeclared = clusters.filter { !$0.isDeclared }
     if clusters.count > 1, !undeclared.isEmpty {
@@ -101,7 +121,7 @@ package struct ManifestValidation {
     let reported = clusters.filter { $0.files.contains { !options.contextFiles.contains($0.name) } }
     for cluster in reported {
       var options = options
-      let known = cluster.isDeclared ? shared : everywhere
+      let known = cluster.isDeclared ? shared.fitting(cluster, besides: builtIn) : everywhere
       options.kinds = known.table
       var validation = self
       if catalog != nil {

@@ -70,7 +70,8 @@ struct InputOptions: ParsableArguments {
     let names = try names(for: command)
     let files = try ManifestFiles.find(names, isRecursive: recursive, excluding: exclude)
     let skipped = SkippedSubfolders(
-      of: names, isRecursive: recursive, excluding: exclude, besides: files)
+      of: names, isRecursive: recursive, excluding: exclude, besides: files,
+      kustomizations: kustomize)
     if let skipped { throw skipped.refusal }
     return try files + kustomize.map(ManifestFiles.rendered)
   }

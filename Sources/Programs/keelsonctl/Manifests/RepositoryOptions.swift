@@ -27,6 +27,9 @@ struct RepositoryOptions: ParsableArguments {
     completion: .list(Self.restrictors))
   var loadRestrictor = Self.restrictors[0]
 
+  @Flag(help: "Fail if objects or charts could not be checked.")
+  var failOnUnchecked = false
+
   @Option(
     valueName: "cause",
     help:
@@ -41,6 +44,7 @@ struct RepositoryOptions: ParsableArguments {
 
   func gapPolicy() throws(Failure) -> GapPolicy {
     var policy = GapPolicy()
+    policy.failsOnUnchecked = failOnUnchecked
     for name in allowUnchecked.flatMap({ $0.split(separator: ",") }) {
       guard let cause = Omission.Cause(rawValue: ByteString(name)), cause.leavesGap else {
         throw .badArguments("--allow-unchecked takes \(Self.causes.joined(separator: ", "))")

@@ -9,14 +9,17 @@ struct SkippedSubfolders {
 
   /// Returns nil if nothing was skipped.
   /// - Parameter names: the values of `-f`.
+  /// - Parameter kustomizations: the values of `-k`.
   init?(
     of names: [String], isRecursive: Bool, excluding patterns: [String] = [],
-    besides files: [any ManifestFile]
+    besides files: [any ManifestFile], kustomizations: [String] = []
   ) {
     let tree = DiskTree()
     lazy var read = Set(files.compactMap { tree.canonical(String($0.name)) })
+    let built = kustomizations.compactMap(tree.canonical)
     let folders = UnreadFolder.all(below: names, isRecursive: isRecursive, excluding: patterns) {
-      read.contains($0)
+      file in
+      read.contains(file) || built.contains { file.hasPrefix($0 + "/") }
     }
     guard let first = folders.first else { return nil }
     example = TerminalText.printable(ByteString(first.example ?? first.name))
@@ -30,7 +33,7 @@ struct SkippedSubfolders {
   var refusal: Failure {
     Failure(
       .error,
-      "nothing was written, because subfolders with manifests were not read, such as \(example); "
+      "subfolders with manifests were not read, such as \(example); "
         + "\(Omission.Cause.subfolder.remedy)")
   }
 }

@@ -58,9 +58,6 @@ struct Validate: AsyncParsableCommand {
   @Flag(help: "Skip custom resources without a schema.")
   var ignoreMissingSchemas = false
 
-  @Flag(help: "Exit with 1 if objects or charts could not be checked.")
-  var failOnUnchecked = false
-
   @Flag(
     help:
       "Fail if Flux or Argo CD needs an object that is in no file, even if a cluster may have it.")
@@ -95,7 +92,6 @@ struct Validate: AsyncParsableCommand {
       now: { WallClock.seconds }, random: { SystemRandomNumberGenerator.number })
     validation.options = try options(for: release)
     validation.gaps = try reading.gapPolicy()
-    validation.gaps.failsOnUnchecked = failOnUnchecked
     let locations = try SchemaLocations(schemaLocation)
     if !schemaLocation.isEmpty { validation.schemas = { try await locations.schema(of: $0) } }
 

@@ -11,6 +11,10 @@ struct RepositoryReview {
   private let namespace: String?
   private let gaps: GapPolicy
   private let clusters: [ClusterManifests]
+  /// What was left out of the review.
+  private let omissions: [Omission]
+  private let chartCount: Int
+  private let causes: Set<Omission.Cause>
   /// What could not be rendered, and the objects that no cluster would accept.
   private var errors: [ManifestError]
 
@@ -21,6 +25,19 @@ struct RepositoryReview {
     self.gaps = gaps
     clusters = repository.clusters.filter { !repository.input(of: $0).isEmpty }
     errors = repository.errors
+
+    var omissions = repository.skipped.compactMap(\.omission).filter {
+      ![.otherTool, .unapplied, .serviceAccount].contains($0.cause)
+    }
+    for cluster in clusters {
+      _ = repository.forEachObject(in: cluster) { object, source, _ in
+        guard object["sops"] != nil, object["kind"] != "Secret" else { return }
+        omissions.append(Omission(.encrypted, source))
+      }
+    }
+    self.omissions = omissions
+    chartCount = clusters.flatMap(repository.charts).count
+    causes = Set(omissions.map(\.cause) + (chartCount > 0 ? [.unrenderedChart] : []))
   }
 
   /// Reviews each part alone, because another may restrict it, and then those that may be combined.
@@ -32,7 +49,7 @@ struct RepositoryReview {
       errors += invalid
     }
 
-    var unseen = omissions
+    var unseen = unseen
     var sawAllTogether = clusters.count == 1
     let definitions = ManifestConflicts.definitions(
       in: clusters.map { ManifestConflicts(in: repository.input(of: $0), namespace: namespace) })
@@ -60,15 +77,24 @@ struct RepositoryReview {
       isApplied($0) ? $0.description : "the invalid parts of \($0.file), which no cluster applies"
     }
     var findings = Findings(merging: parts, unseen: unseen, rewording: repository.revealed)
-    let unread = gaps.refused(among: repository.skipped.compactMap(\.omission?.cause))
-    if errors.contains(where: isApplied) || !unread.isEmpty || clusters.isEmpty {
+    let refused = gaps.refused(among: causes)
+    if !refused.isEmpty {
+      findings.add(
+        note:
+          "to accept what was not seen, give --allow-unchecked \(refused.map(\.rawValue).joined(separator: ","))"
+      )
+    }
+    let lacksContext = gaps.failsOnUnchecked && !repository.unread.isEmpty
+    if errors.contains(where: isApplied) || !refused.isEmpty || lacksContext || clusters.isEmpty {
       findings.isIncomplete = true
     }
     return findings
   }
 
   private func isApplied(_ error: ManifestError) -> Bool {
-    !repository.unappliedFiles.contains(error.file)
+    // What is not evaluated may apply any file.
+    let hidden: Set<Omission.Cause> = [.applicationSet, .artifact, .unmodelled]
+    return !repository.unappliedFiles.contains(error.file) || !hidden.isDisjoint(with: causes)
   }
 
   /// Returns the findings of some parts as one cluster, without the objects that have errors.
@@ -83,27 +109,19 @@ struct RepositoryReview {
     }
     findings.locate(
       in: files, namespace: ByteString(namespace ?? "default"), traced: repository.traced)
+    if let identifier = repository.identifiers[clusters[group[0]].name] {
+      findings.assign(toCluster: identifier)
+    }
     findings.consider(group.flatMap { repository.charts(in: clusters[$0]) })
     return (findings, errors)
   }
 
-  private var omissions: [ByteString] {
-    var omissions = repository.skipped.compactMap(\.omission).filter {
-      ![.otherTool, .unapplied, .serviceAccount].contains($0.cause)
-    }
-    for cluster in repository.clusters {
-      _ = repository.forEachObject(in: cluster) { object, source, _ in
-        guard object["sops"] != nil, object["kind"] != "Secret" else { return }
-        omissions.append(Omission(.encrypted, source))
-      }
-    }
-
+  private var unseen: [ByteString] {
     var unseen: [ByteString] = omissions.map { omission in
       let remedy: ByteString = omission.cause.isUnreadInput ? " (\(omission.cause.remedy))" : ""
       return "\(omission.cause.title): \(omission.subject)\(remedy)"
     }
     unseen += repository.unread.map { "\($0.file): \($0.message)" }
-    let chartCount = repository.clusters.flatMap(repository.charts).count
     if chartCount > 0 {
       unseen.append("the objects of \(chartCount) Helm \(chartCount == 1 ? "chart" : "charts")")
     }

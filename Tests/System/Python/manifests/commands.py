@@ -80,7 +80,7 @@ class Files(Case):
             member.must("DELETE", f"{MAPS}/b")
 
         control("apply", "-R", *words)
-        assert "nothing was written" in control("apply", "-f", self.folder / "in", f"--endpoints={member.endpoint}", code=1)
+        assert "were not read" in control("apply", "-f", self.folder / "in", f"--endpoints={member.endpoint}", code=1)
         (self.folder / "in/linked").symlink_to(self.write("other/c.yaml", [config_map("c")]).parent)
         assert "in/linked/c.yaml" in control("apply", "-R", *words, code=1)
         (self.folder / "in/linked").unlink()

@@ -220,6 +220,24 @@ class Access(Repository):
             "old/kustomization.yaml": {"resources": ["gone.yaml"]}})
         self.assertRegex(self.command("kube", "check-access", "-R", "-f", "."), "Not seen: the invalid parts of .*examples/a.yaml")
 
+        # A set that is not expanded may apply them.
+        generated = manifest("ApplicationSet", "a", "argocd", apiVersion="argoproj.io/v1alpha1", spec={"generators": [{"clusters": {}}]})
+        self.write({"shop/set.yaml": [generated]})
+        self.access(2)
+        words = ["kube", "check-access", "-R", "-f", ".", "--exclude=examples", "--exclude=old"]
+        self.command(*words)
+        self.assertIn("--allow-unchecked application-set", self.command(*words, "--fail-on-unchecked", code=2))
+
+    def test_a_baseline_holds_for_its_clusters_from_any_folder(self):
+        admin = binding("ann", "kube-system", "admin", "ann", "ClusterRole")
+        self.write({f"clusters/{name}/a.yaml": [flux("apps", name)] for name in ("staging", "live")})
+        self.write({"staging/a.yaml": [admin], "live/a.yaml": [config_map("a")]})
+        self.command("kube", "check-access", "-R", "-f", "../repo", "--write-accepted=../accepted.yaml")
+        words = ["kube", "check-access", "-R", "-f", ".", "--accepted=../accepted.yaml"]
+        self.command(*words)
+        self.write({"live/a.yaml": [admin]})
+        self.assertIn("clusters/live", self.command(*words, code=1))
+
     def test_check_access(self):
         role = manifest("Role", "deployer", "shop", rules=[{"apiGroups": [""], "resources": ["pods"], "verbs": ["create"]}])
         self.write({
