@@ -20,7 +20,8 @@ KUBERNETES_VERSION = "1.34"
 APPLY = {"Content-Type": "application/apply-patch+yaml"}
 CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 # YAML 1.1 reads these as booleans, numbers or null, and YAML 1.2 only some of them.
-WORDS = ["yes", "no", "on", "off", "y", "N", "Off", "true", "False", "~", "null", "010", "0o10", "0x10", "1_000", "1e3", "1:30", "2001-01-01"]
+WORDS = ["yes", "no", "on", "off", "y", "N", "Off", "true", "False", "~", "null",
+         "010", "0o10", "0x10", "1_000", "1e3", "1:30", "2001-01-01"]
 
 
 class App:
@@ -164,7 +165,8 @@ class App:
 
     def edit_word_in_typed_field(self):
         holder, field = self.rng.choice([
-            (self.container, "tty"), (self.deployment["spec"], "paused"), (self.deployment["spec"], "replicas"), (self.container, "workingDir")])
+            (self.container, "tty"), (self.deployment["spec"], "paused"), (self.deployment["spec"], "replicas"),
+            (self.container, "workingDir")])
         holder[field] = self.word()
 
     def edit_word_in_kustomization(self):
@@ -259,8 +261,9 @@ class Oracle(Repository):
 
     def verdict(self):
         result = run(
-            PROGRAMS / "keelsonctl", "validate", "-R", self.root, "--skip=Kustomization", "--only-applied", "--strict-references", "-o", "json",
-            f"--kubernetes-version={KUBERNETES_VERSION}", environment={"PATH": str(PEERS / "bin"), "KUBECONFIG": os.devnull})
+            PROGRAMS / "keelsonctl", "validate", "-R", self.root, "--skip=Kustomization", "--only-applied", "--strict-references",
+            "-o", "json", f"--kubernetes-version={KUBERNETES_VERSION}",
+            environment={"PATH": str(PEERS / "bin"), "KUBECONFIG": os.devnull})
         self.assertIn(result.returncode, [0, 1], result.stderr)
         is_unchecked = any(group["cause"] == "unmodelled-setting" for group in json.loads(result.stdout)["unchecked"])
         return "invalid" if result.returncode else "unchecked" if is_unchecked else "valid", result.stdout

@@ -148,7 +148,8 @@ class Reading(Repository):
             "argo/a.yaml": [application("mail", "mail")], "mail/kustomization.yaml": {"resources": ["../common/a.yaml"]},
             "common/a.yaml": [config_map("c")], "new.yaml": [manifest("Order", "a", spec={"courier": {}})],
             "../schemas/order_v1.json": ORDER_SCHEMA})
-        self.assert_errors(ALL, {"shop/a.yaml": "B is not defined", "examples/a.yaml": "metadata.name", "mail/kustomization.yaml": "outside"})
+        self.assert_errors(ALL, {
+            "shop/a.yaml": "B is not defined", "examples/a.yaml": "metadata.name", "mail/kustomization.yaml": "outside"})
         for flag in "--var=B=b", "--allow-undefined-variables":
             self.report(*ALL, flag, "--only-applied", "--load-restrictor=LoadRestrictionsNone")
         self.assert_errors(["new.yaml", "--schema-location=../schemas"], {"new.yaml": "courier"})
