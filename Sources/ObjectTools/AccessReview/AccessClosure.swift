@@ -15,8 +15,6 @@ struct Chain {
   var isOwn = false
   /// The first grant by which the subject has such a right.
   var ownGrant: RoleGrant?
-  /// All such rights, each with its binding.
-  var ownRights: [ByteString] = []
 
   var title: ByteString { subject.origin.map { "\($0.kind) \($0.name)" } ?? "" }
   var isDirect: Bool { steps.allSatisfy { $0.technique == "admin" } }
@@ -96,6 +94,17 @@ struct AccessClosure {
     return capabilities.count - 1
   }
 
+  /// Returns, for each subject, the grants that some step towards a goal relies on, on any path.
+  func usedGrants() -> [AccessSubject: [RoleGrant]] {
+    var bindings: [AccessSubject: Set<[ByteString]>] = [:]
+    var used: [AccessSubject: [RoleGrant]] = [:]
+    for grant in steps.lazy.flatMap(\.evidence).map(\.grant)
+    where bindings[grant.subject, default: []].insert([grant.namespace, grant.binding]).inserted {
+      used[grant.subject, default: []].append(grant)
+    }
+    return used
+  }
+
   /// Calls `body` for each subject that reaches goals, with their indices and a source of chains.
   mutating func forEachSubject(_ body: (Capability, [Int], (Int) -> Chain) -> Void) {
     let origins = capabilities.filter { $0.origin != nil }
@@ -154,10 +163,9 @@ struct AccessClosure {
       guard let record else { return [] }
 
       let (step, needs) = (steps[gains[record].step], edges[gains[record].step].needs)
-      let ownRights = step.evidence.filter { origin == .subject($0.grant.subject) && !$0.isDefault }
-      chain.ownGrant = chain.ownGrant ?? ownRights.first?.grant
-      chain.ownRights += ownRights.map(\.text).filter { !chain.ownRights.contains($0) }
-      chain.isOwn = chain.isOwn || !ownRights.isEmpty || step.technique == "etcd"
+      let ownRight = step.evidence.first { origin == .subject($0.grant.subject) && !$0.isDefault }
+      chain.ownGrant = chain.ownGrant ?? ownRight?.grant
+      chain.isOwn = chain.isOwn || ownRight != nil || step.technique == "etcd"
       let own: [Chain.Use] = step.evidence.map { ($0.grant.subject.title, $0.text) }
       let actor = own.first?.holder ?? (step.technique.isEmpty ? recipient : chain.title)
       var uses = chain.append(step, own + needs.flatMap { explain($0, for: actor) }, for: recipient)

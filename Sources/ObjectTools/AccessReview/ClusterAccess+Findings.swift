@@ -9,16 +9,22 @@ extension ClusterAccess {
   package func findings() async throws -> Findings {
     let grants = index.allGrants
     let inventory = try await ClusterInventory(source, grants)
-    var escalations: [Finding] = []
+    var chains: [Chain] = []
     var closure = AccessClosure(goals: [.clusterAdmin], StepTable(self, inventory, grants: grants))
     closure.forEachSubject { _, _, chainTo in
       let chain = chainTo(0)
-      guard chain.isOwn, !chain.isDirect else { return }
-      escalations.append(
-        Finding(
-          check: .escalation, subject: chain.title, message: "can become cluster-admin",
-          chain: chain.steps, grants: chain.ownRights,
-          cause: chain.ownGrant.map { .subject(of: $0) }))
+      if chain.isOwn, !chain.isDirect { chains.append(chain) }
+    }
+
+    // Only the shortest path is reported, but a baseline must know the start of each.
+    let used = chains.isEmpty ? [:] : closure.usedGrants()
+    let escalations = chains.map { chain in
+      let own =
+        if case .subject(let subject) = chain.subject { used[subject] ?? [] } else { [RoleGrant]() }
+      return Finding(
+        check: .escalation, subject: chain.title, message: "can become cluster-admin",
+        chain: chain.steps, occurrences: [.init(grants: own.flatMap(Self.rights).sorted())],
+        cause: chain.ownGrant.map { .subject(of: $0) })
     }
 
     var findings = Findings(unseen: unseen + inventory.unseen, isIncomplete: isIncomplete)
@@ -32,6 +38,15 @@ extension ClusterAccess {
         "the etcd API has no authentication: every client that it accepts can become cluster-admin")
     }
     return findings
+  }
+
+  /// Returns the role of a grant, and those of its rules that Kubernetes has not put there.
+  private static func rights(of grant: RoleGrant) -> [ByteString] {
+    let known = defaults.rules(ofRole: grant.roleName.name, in: grant.roleName.namespace) ?? []
+    let added = (grant.rules ?? []).filter { !isDefault($0, in: known) }.map(\.summary)
+    return ((known.isEmpty ? [] : [grant.roleTitle]) + added).map {
+      "\($0), by \(grant.bindingTitle)"
+    }
   }
 
   private func publicGrant(_ grant: RoleGrant) -> Finding? {
@@ -53,7 +68,7 @@ extension ClusterAccess {
     return Finding(
       check: .public, subject: grant.bindingTitle,
       message: "gives \(grant.roleTitle) to \(audience): \(rule.summary)",
-      grants: rules.map(\.summary), cause: .subject(of: grant))
+      occurrences: [.init(grants: rules.map(\.summary))], cause: .subject(of: grant))
   }
 
   private static func isDefault(_ rule: PolicyRule, in defaults: [PolicyRule]) -> Bool {
@@ -83,7 +98,9 @@ extension ClusterAccess {
       }.map {
         Finding(
           check: .wildcard, subject: title, message: "allows \($0.summary)",
-          grants: (bound[id] ?? []).map { "\($0.subject.title), by \($0.bindingTitle)" },
+          occurrences: [
+            .init(grants: (bound[id] ?? []).map { "\($0.subject.title), by \($0.bindingTitle)" })
+          ],
           cause: .rule($0, ofRole: title))
       }
     }

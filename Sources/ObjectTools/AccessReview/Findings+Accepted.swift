@@ -9,9 +9,8 @@ private struct AcceptedEntry {
   let subject: ByteString
   /// Nil for all findings of that check and subject.
   let message: ByteString?
-  /// With a message, the only rights that the finding may rest on, and its only clusters.
-  let grants: [ByteString]
-  let clusters: [ByteString]
+  /// With a message, the only cluster that may have the finding, and the only rights behind it.
+  let occurrence: Finding.Occurrence
   /// Nil for an entry of the baseline, which no user has judged.
   let reason: ByteString?
 
@@ -33,38 +32,38 @@ private struct AcceptedEntry {
     self.check = check
     subject = fields.string("subject")
     message = fields["message"]?.string
-    grants = fields.list("grants").compactMap(\.string)
-    clusters = fields.list("clusters").compactMap(\.string)
+    occurrence = .init(
+      cluster: fields.string("cluster"), grants: fields.list("grants").compactMap(\.string))
     reason = fields["reason"]?.string
 
-    let lists = message == nil ? 0 : [grants, clusters].count { !$0.isEmpty }
+    let limits =
+      message == nil ? 0 : [occurrence.cluster.isEmpty, occurrence.grants.isEmpty].count { !$0 }
     let details = [message, reason].compactMap(\.self)
     guard !subject.isEmpty, !details.isEmpty, !details.contains(""),
-      fields.object?.members.count == 2 + details.count + lists
+      fields.object?.members.count == 2 + details.count + limits
     else { return nil }
   }
 
-  init(baseline finding: Finding) {
+  init(baseline finding: Finding, _ occurrence: Finding.Occurrence) {
     check = finding.check
     subject = finding.subject
     message = finding.message
-    grants = finding.grants
-    clusters = finding.clusterIDs
+    self.occurrence = occurrence
     reason = nil
   }
 
-  func covers(_ finding: Finding) -> Bool {
-    guard let message else { return finding.check == check }
-    return finding.check == check && finding.message == message
-      && finding.grants.allSatisfy(grants.contains)
-      && finding.clusterIDs.allSatisfy(clusters.contains)
+  func covers(_ other: Finding.Occurrence, of finding: Finding) -> Bool {
+    guard finding.check == check, finding.subject == subject else { return false }
+    guard let message else { return true }
+    return finding.message == message && other.cluster == occurrence.cluster
+      && other.grants.allSatisfy(occurrence.grants.contains)
   }
 
   var value: Value {
     Value.object(["check": .string(check.rawValue), "subject": .string(subject)])
       .with("message", message.map(Value.string)).with("reason", reason.map(Value.string))
-      .with("grants", grants.isEmpty ? nil : Value(strings: grants))
-      .with("clusters", clusters.isEmpty ? nil : Value(strings: clusters))
+      .with("cluster", occurrence.cluster.isEmpty ? nil : .string(occurrence.cluster))
+      .with("grants", occurrence.grants.isEmpty ? nil : Value(strings: occurrence.grants))
   }
 }
 
@@ -96,37 +95,47 @@ extension Findings {
   }
 
   /// Accepts all findings, and returns the file that says so.
-  /// - Parameter earlier: the file so far. Its entries stay if they still match.
+  /// - Parameter earlier: the file so far. Its entries with a reason stay if they still match.
   package mutating func acceptAll(replacing earlier: Value?) throws -> Value {
     let old = try earlier.map(AcceptedEntry.all) ?? []
-    let unmatched = Set(setAside(old))
-    let new = open.map(AcceptedEntry.init(baseline:))
-    _ = setAside(new)
-    notes.append("accepted findings: \(accepted.count), newly written: \(new.count)")
+    let judged = old.filter { $0.reason != nil }
+    let unmatched = Set(setAside(judged))
+    let baseline = open.flatMap { finding in
+      finding.occurrences.filter { own in !judged.contains { $0.covers(own, of: finding) } }
+        .map { AcceptedEntry(baseline: finding, $0) }
+    }
+    _ = setAside(judged + baseline)
 
-    // Several clusters can have one finding with different chains.
     var seen: Set<Value> = []
-    let entries = old.indices.filter { !unmatched.contains($0) }.map { old[$0] } + new
+    let entries = judged.indices.filter { !unmatched.contains($0) }.map { judged[$0] } + baseline
     let values = entries.map(\.value).filter { seen.insert($0).inserted }
+    let newCount = seen.subtracting(old.map(\.value)).count
+    notes.append("accepted findings: \(accepted.count), newly written: \(newCount)")
     return (earlier ?? .emptyObject).with("accepted", .array(values))
   }
 
-  /// Moves the matching findings to `accepted`. Returns the indexes of the entries that match none.
+  /// Moves the findings to `accepted` of which every occurrence has an entry. Returns the indexes of
+  /// the entries that match none.
   private mutating func setAside(_ entries: [AcceptedEntry]) -> [Int] {
-    let bySubject = Dictionary(grouping: open.indices) { open[$0].subject }
-    var unmatched: [Int] = []
-    for (number, entry) in entries.enumerated() {
-      let matches = (bySubject[entry.subject] ?? []).filter { entry.covers(open[$0]) }
-      for index in matches {
-        open[index].reason = entry.reason ?? open[index].reason ?? "It is part of the baseline."
+    let bySubject = Dictionary(grouping: entries.indices) { entries[$0].subject }
+    let all = Dictionary(grouping: open, by: \.identity).mapValues { $0.flatMap(\.occurrences) }
+    var matched: Set<Int> = []
+
+    for (index, finding) in open.enumerated() {
+      // Another path of a combination of parts rests on what those parts have alone.
+      let occurrences =
+        finding.occurrences.isEmpty ? all[finding.identity] ?? [] : finding.occurrences
+      let covering = occurrences.map { occurrence in
+        (bySubject[finding.subject] ?? []).filter { entries[$0].covers(occurrence, of: finding) }
       }
-      if matches.isEmpty {
-        unmatched.append(number)
-      }
+      matched.formUnion(covering.joined())
+      guard !covering.isEmpty, !covering.contains(where: \.isEmpty) else { continue }
+      open[index].reason =
+        covering.joined().compactMap { entries[$0].reason }.last ?? "It is part of the baseline."
     }
 
     accepted += open.filter { $0.reason != nil }
     open.removeAll { $0.reason != nil }
-    return unmatched
+    return entries.indices.filter { !matched.contains($0) }
   }
 }

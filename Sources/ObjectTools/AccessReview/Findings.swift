@@ -15,12 +15,19 @@ package struct Finding {
     case noEffect = "no-effect"
   }
 
+  struct Occurrence: Hashable {
+    /// A name that does not depend on the command line; empty for a server and for loose files.
+    var cluster: ByteString = ""
+    /// The rights that the message does not name, each with its binding or its holder.
+    var grants: [ByteString] = []
+  }
+
   var check: Check
   var subject: ByteString
   var message: ByteString
   var chain: [Chain.Link] = []
-  /// The rights that it rests on, if its message does not name them all. A baseline records them.
-  var grants: [ByteString] = []
+  /// What a baseline must accept: for each cluster that has it, the rights that it rests on.
+  var occurrences = [Occurrence()]
   var cause: Cause?
   /// The place of the cause in the manifests, or that of a stale entry in its file.
   var location: (file: ByteString, position: Position)?
@@ -30,8 +37,9 @@ package struct Finding {
   var reason: ByteString?
   /// The clusters that have it, if the input has several.
   var clusters: [ByteString] = []
-  /// The clusters of Flux or Argo CD that have it, by names that do not depend on the command line.
-  var clusterIDs: [ByteString] = []
+
+  /// What it has in common in all clusters, whichever path is reported there.
+  var identity: [ByteString] { [check.rawValue, subject, message] }
 
   var severity: Severity {
     switch check {
@@ -88,9 +96,17 @@ package struct Findings {
 
   package mutating func add(note: ByteString) { notes.append(note) }
 
-  package mutating func assign(toCluster identifier: ByteString) {
-    for index in open.indices {
-      open[index].clusterIDs = [identifier]
+  /// Names the cluster of the findings for a baseline.
+  /// - Parameter parts: if it combines several, their own findings, which need no second acceptance.
+  package mutating func assign(toCluster identifier: ByteString, combining parts: [Findings] = []) {
+    var known: [[ByteString]: Set<ByteString>] = [:]
+    for finding in parts.flatMap(\.open) {
+      known[finding.identity, default: []].formUnion(finding.occurrences.flatMap(\.grants))
+    }
+    for (index, finding) in open.enumerated() {
+      let grants = finding.occurrences.flatMap(\.grants)
+      let isNew = known[finding.identity]?.isSuperset(of: grants) != true
+      open[index].occurrences = isNew ? [.init(cluster: identifier, grants: grants)] : []
     }
   }
 
@@ -140,7 +156,9 @@ extension Findings {
       for var finding in findings.open {
         finding.subject = reworded(finding.subject)
         finding.message = reworded(finding.message)
-        finding.grants = finding.grants.map(reworded)
+        let occurrences = exchange(&finding.occurrences, with: []).map {
+          Finding.Occurrence(cluster: $0.cluster, grants: $0.grants.map(reworded))
+        }
         for (number, step) in finding.chain.enumerated() {
           finding.chain[number].text = reworded(step.text)
           finding.chain[number].evidence = step.evidence.map(reworded)
@@ -150,8 +168,7 @@ extension Findings {
         let index = indexes[finding.text] ?? open.count
         if indexes.updateValue(index, forKey: finding.text) == nil { open.append(finding) }
         open[index].charts += charts.filter { !open[index].charts.contains($0) }
-        open[index].grants += finding.grants.filter { !open[index].grants.contains($0) }
-        open[index].clusterIDs += finding.clusterIDs.filter { !open[index].clusterIDs.contains($0) }
+        open[index].occurrences += occurrences
         if parts.count > 1 { open[index].clusters.append(cluster) }
       }
     }

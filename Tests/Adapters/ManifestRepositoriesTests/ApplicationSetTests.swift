@@ -109,7 +109,7 @@ struct ApplicationSetTests {
       ["{{ .name | normalize }}", "my-shop"],
       [#"{{ .name | lower | replace "_" "" | trunc 3 }}"#, "mys"],
       [#"{{ .absent | default "d" }}{{ dig "zone" "id" 0 . }}"#, "d7"],
-      ["{{ if .idle }}a{{ else if eq .zone.id 7 }}b{{ else }}c{{ end }}", "b"],
+      ["{{ if .idle }}a{{ else if eq (len .tags) 2 }}b{{ else }}c{{ end }}", "b"],
       ["{{ range $index, $tag := .tags }}{{ $tag }}{{ $index }}{{ end }}", "a0b1"],
       ["{{ with .zone }}z{{ .id }}{{ len $.tags }}{{ end }}", "z72"],
       [#"a {{- /* a comment */ -}} {{ printf "%s-%d" (last .tags) .zone.id }}"#, "ab-7"],
@@ -129,6 +129,18 @@ struct ApplicationSetTests {
       "invalid name": set(shop, "{{name}}", "apps/named"),
       "must be a string": set(list("{app: 1}"), "a", "apps/shop"),
       "nmae": set(shop, "{{.nmae}}", "apps/shop", "\(go), goTemplateOptions: [missingkey=error]"),
+      "unknown parameter": set(shop, "a", "apps/{{.app}}"),
+      "<no value>": set(shop, "a", "apps/{{.ap}}", go),
+      "compares": set(list("{use: true}"), #"a{{ eq .use "true" }}"#, "apps/shop", go),
+      "gives no map": set(shop, "a", "apps/shop", "templatePatch: '[a]'"),
+      "invalid label value": set(
+        shop, "a", "apps/shop", "templatePatch: 'metadata: {labels: {a: b/c}}'"),
+      "unknown operator": set(
+        "{list: {elements: []}, selector: {matchExpressions: [{key: a, operator: in}]}}", "a",
+        "apps/shop"),
+      "generates the Application argocd/a too": set(shop, "a", "apps/shop").mapValues {
+        $0 + $0.replacing("name: apps", with: "name: more")
+      },
       "write .app": set(shop, "{{app}}", "apps/shop", go),
       "fails to expand": set(shop, "{{ if .app }}a", "apps/shop", go),
     ]
@@ -145,6 +157,7 @@ struct ApplicationSetTests {
       "another repository": set(git("directories: [{path: '*'}]"), "a-{{path}}", "{{path}}"),
       "finds nothing": set(git("directories: [{path: 'elsewhere/*'}]"), "a", "{{path}}"),
       "sha256sum": set(list("{app: shop}"), "{{ sha256sum .app }}", "apps/shop", go),
+      "compares the number": set(list("{count: 1}"), "a{{ eq .count 1 }}", "apps/shop", go),
       "git.depth is not evaluated": set(
         git("directories: [{path: 'apps/*'}], depth: 1"), "a", "{{path}}"),
       "spec.limit is not evaluated": set(list("{app: shop}"), "a", "apps/shop", "limit: 1"),
@@ -160,6 +173,16 @@ struct ApplicationSetTests {
         ])
       try await sample.expectPass(.exclude("cluster/set.yaml"), .failOnUnchecked)
     }
+  }
+
+  @Test("a generated setting of the wrong type is unchecked")
+  func wrongType() async throws {
+    let patch = #"'spec: {syncPolicy: {automated: {prune: "{{ .use }}"}}}'"#
+    sample.write(set(list("{use: true}"), "a", "apps/shop", "\(go), templatePatch: \(patch)"))
+    #expect(
+      try await sample.expectPass().subjects(.unmodelled) == [
+        "spec.syncPolicy.automated.prune of Application argocd/a"
+      ])
   }
 
   @Test("the Application that applies a set tells the URL of the checkout")

@@ -117,7 +117,8 @@ struct ArgoRuleTests {
     func allow(_ repository: String, _ destination: String) {
       sample.write([
         "cluster/project.yaml": project(
-          "sourceRepos: [\(repository)], destinations: [\(destination)]")
+          "sourceRepos: [\(repository)], destinations: [\(destination)], clusterResourceWhitelist: [{group: '', kind: Namespace}]"
+        )
       ])
     }
     for destination in [
@@ -211,6 +212,21 @@ struct ArgoRuleTests {
         try await sample.check().findings.errors.map(Sample.Outcome.file).sorted() == refused,
         "\(lists)")
     }
+  }
+
+  @Test("an Application creates its Namespace only if its project allows that")
+  func namespaces() async throws {
+    let sample = Sample([
+      "cluster/project.yaml": project(Self.everywhere), "shop/a.yaml": pod("a"),
+      "cluster/a.yaml": application("shop", "shop", "project: team, \(createsNamespace)"),
+    ])
+    try await sample.expectErrors(["cluster/a.yaml": "no Namespace shop"], .strictReferences)
+    sample.write(["cluster/namespace.yaml": namespace("shop", level: "baseline")])
+    try await sample.expectClean(.strictReferences)
+    sample.write([
+      "cluster/a.yaml": application("shop", "shop", "project: team, \(restrictsNamespace)")
+    ])
+    try await sample.expectErrors(["cluster/a.yaml": "does not have Namespace"])
   }
 
   @Test("what a project does not settle is unchecked")

@@ -203,7 +203,7 @@ struct KustomizeTests {
   }
 
   @Test(
-    "the own objects beside a remote base get their patches and a verdict, or fail a strict run")
+    "the own objects beside a remote base get their patches and a verdict")
   func besideRemoteBase() async throws {
     let start = "resources: [a.yaml, 'https://example.test/base']"
     let sample = Sample(
@@ -217,13 +217,37 @@ struct KustomizeTests {
       try await sample.expectErrors(["patches.yaml": "Nope"], .exclude("https://*"))
     }
 
-    sample.tree["patches.yaml"] = nil
-    sample.write([
-      "kustomization.yaml": "{\(start), configMapGenerator: [{name: far, behavior: merge}]}"
+  }
+
+  @Test(
+    "an entry for an object of a remote base leaves only the objects that it changes without a verdict",
+    arguments: [
+      ["replicas: [{name: far, count: 2}]"], ["configMapGenerator: [{name: far, behavior: merge}]"],
+      ["secretGenerator: [{name: far, behavior: replace}]"],
+      ["vars: [{name: FAR, objref: {apiVersion: v1, kind: Service, name: far}}]", "v1/Pod"],
+      [
+        "replacements: [{source: {kind: Service, name: far}, targets: [{select: {kind: Pod}, fieldPaths: [spec.hostname]}]}]",
+        "v1/Pod",
+      ],
+      ["replacements: [{path: replacement.yaml}]", "v1/Pod"],
     ])
-    try await sample.expectPass(.exclude("https://*"))
-    #expect(
-      try await sample.check(.exclude("https://*"), .failOnUnchecked).verdict.gaps == [.unpatched])
+  func remoteEntries(example: [String]) async throws {
+    let sample = Sample(
+      .kustomize,
+      [
+        "base/kustomization.yaml":
+          "{resources: [pod.yaml, map.yaml, 'https://example.test/base'], \(example[0])}",
+        "base/pod.yaml": pod("a", "hostname: a, nodeSelector: {a: b}").replacing(
+          "image: shop", with: "image: shop, args: [$(FAR)]"),
+        "base/map.yaml": configMap("Bad_"),
+        "base/replacement.yaml":
+          "{source: {kind: Service}, targets: [{select: {kind: Pod}, fieldPaths: [spec.hostname]}]}",
+        "overlay/kustomization.yaml": "{resources: [../base], namespace: default}",
+      ])
+    let outcome = try await sample.expectErrors(
+      ["base/map.yaml": "metadata.name"], .exclude("https://*"), .failOnUnchecked)
+    #expect(outcome.subjects(.unpatched) == Array(example.dropFirst()))
+    #expect(outcome.verdict.gaps == (example.count > 1 ? [.unpatched] : []))
   }
 
   @Test("a patch may need what a remote one adds")

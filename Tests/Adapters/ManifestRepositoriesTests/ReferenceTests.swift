@@ -104,6 +104,10 @@ struct ReferenceTests {
     try await sample.expectClean(.strictReferences)
     sample.write(["shop/a.yaml": namespace("shop") + order("a")])
     try await sample.expectErrors(["shop/a.yaml": "in a later phase or wave"], .strictReferences)
+    sample.write([
+      "shop/a.yaml": namespace("shop") + order("a, annotations: {helm.sh/hook: post-install}")
+    ])
+    try await sample.expectClean(.strictReferences)
 
     sample.write([
       "shop/a.yaml": namespace("shop") + pod("a, annotations: {argocd.argoproj.io/hook: PreSync}")

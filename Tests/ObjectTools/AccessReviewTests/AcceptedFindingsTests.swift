@@ -1,6 +1,7 @@
 import KeelsonAccessReview
 import KeelsonDocuments
 import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
 @Suite("The baseline of accepted findings")
@@ -46,6 +47,40 @@ struct AcceptedFindingsTests {
     var later = try await ReviewCase(fields: parse(clusters[1])).access().findings()
     try later.accept(baseline, named: "accepted.yaml", nil)
     #expect(later.reach(.high))
+  }
+
+  @Test(
+    "never hides a binding that is a path by itself, and keeps passing if only others gain",
+    arguments: TestSettings.seeds(12, long: 300))
+  func randomBindings(seed: UInt64) async throws {
+    var random = SplitMix64(seed: seed)
+    let risky: [ByteString] = [
+      "create pods/exec", "get nodes/proxy", "create pods", "impersonate users", "list secrets",
+      "get configmaps",
+    ]
+    let places: [ByteString] = ["ann", "ann kube-system", "ann team-a", "ann team-z"]
+    let grants = places.shuffled(using: &random).prefix(3).map { place in
+      "'\(place)': [\(risky.randomElement(using: &random) ?? "")]" as ByteString
+    }
+    func findings(_ grants: [ByteString]) async throws -> Findings {
+      try await ReviewCase(fields: parse("{grants: {\(grants.joined(separator: ", "))}}")).access()
+        .findings()
+    }
+    func failsForAnn(_ grants: [ByteString], against baseline: Value) async throws -> Bool {
+      var later = try await findings(grants)
+      try later.accept(baseline, named: "accepted.yaml", nil)
+      return later.report.items.contains { $0["subject"] == "User ann" }
+    }
+
+    let old = Array(grants.dropLast())
+    var first = try await findings(old)
+    let baseline = try first.acceptAll(replacing: nil)
+    let replay = TestSettings.replay(seed: seed, filter: "AcceptedFindingsTests")
+    #expect(
+      try await !failsForAnn(old + ["bob: [create pods/exec]"], against: baseline), "\(replay)")
+    if try await findings([grants[2]]).reach(.high) {
+      #expect(try await failsForAnn(grants, against: baseline), "\(grants) \(replay)")
+    }
   }
 
   @Test("keeps the reasons that still apply, and drops the other entries")

@@ -68,6 +68,7 @@ struct ApplicationSet {
     }
     parameterFiles = generators.files
     checkNames()
+    checkFields()
   }
 
   private mutating func add(_ application: Value) throws(Problem) {
@@ -94,6 +95,9 @@ struct ApplicationSet {
       if let error = patch.forEachObject({ documents.append($0.value) }) {
         throw .invalid("its templatePatch gives no YAML: \(error.message)")
       }
+      guard documents.first.map({ $0.object != nil }) != false else {
+        throw .invalid("its templatePatch gives no map")
+      }
       let project = application[path: "spec", "project"]
       application = Self.merged(documents.first, into: application).with(
         path: ["spec", "project"], project)
@@ -111,6 +115,24 @@ struct ApplicationSet {
         errors.append((field, "it generates two Applications with the name \(name)"))
       } else if !NameRules.isSubdomain(name) {
         errors.append((field, "it generates an Application with the invalid name \"\(name)\""))
+      }
+    }
+  }
+
+  private mutating func checkFields() {
+    for application in applications.map(\.value) {
+      for label in application[path: "metadata", "labels"]?.object?.members ?? []
+      where label.value.string.map(NameRules.errorMessages(labelValue:))?.isEmpty != true {
+        let message: ByteString = "it generates the invalid label value \(label.value.jsonText)"
+        errors.append(("spec.template.metadata.labels[\(label.name)]", message))
+      }
+      // Argo CD leaves a parameter that it does not know in the text.
+      for source in ArgoApplication(application)?.sources ?? [] {
+        guard let path = source.path, path.contains("{{") || path.contains("<no value>") else {
+          continue
+        }
+        let message: ByteString = "it generates the path \(path), which has an unknown parameter"
+        errors.append(("spec.template.\(source.field).path", message))
       }
     }
   }

@@ -50,6 +50,12 @@ struct Generators {
       if let field = fields.unread.first { throw .unsupported("\(field) is not evaluated") }
     }
     guard let selector = generator["selector"], !selector.isNull else { return sets }
+    let operators = selector.list("matchExpressions").map { $0.string("operator") }
+    if let wrong = operators.first(where: {
+      !["In", "NotIn", "Exists", "DoesNotExist"].contains($0)
+    }) {
+      throw .invalid("a selector has the unknown operator \(wrong)")
+    }
     return sets.filter { ObjectRules.selects(selector, ParameterTemplates.flattened($0)) }
   }
 

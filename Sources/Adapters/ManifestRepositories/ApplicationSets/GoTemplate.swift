@@ -150,11 +150,23 @@ struct GoTemplate {
         if name == (TemplateFunctions.isTrue(value) ? "or" : "and") { return value }
         arguments.append(value)
       }
+      if name == "eq" || name == "ne" { try Self.checkComparison(of: operands, arguments) }
       if name == "and" || name == "or", let last = arguments.last { return last }
 
       let result = try TemplateFunctions.call(name, arguments)
       try GoTemplate.checkSize(result.string?.utf8.count ?? 0)
       return result
+    }
+
+    /// Go compares only values of one type, and the numbers in parameters are no integers there.
+    private static func checkComparison(of operands: [Operand], _ values: [Value]) throws(Problem) {
+      let kinds = Set(values.filter { !$0.isNull }.map(\.kindName)).sorted()
+      guard kinds.count < 2 else {
+        throw .invalid("a template compares \(kinds.joined(separator: " with "))")
+      }
+      for case (.variable(_, let fields), .integer) in zip(operands, values) where !fields.isEmpty {
+        throw .unsupported("a template compares the number .\(fields.joined(separator: "."))")
+      }
     }
 
     private func evaluate(_ operand: Operand) throws(Problem) -> Value {

@@ -19,9 +19,11 @@ struct ArgoPart {
   var sources: [Source] = []
 
   /// Joins the parts of one destination that overlap with no other.
-  static func joined(_ parts: [ArgoPart], in tree: any FileTree) -> [ArgoPart] {
-    guard parts.count > 1 else { return parts }
-    let claims = parts.map { $0.claims(in: tree) }
+  /// - Parameter identifier: that of the joined cluster, whichever folders it has.
+  static func joined(_ parts: [ArgoPart], as identifier: ByteString, in tree: any FileTree)
+    -> [ArgoPart]
+  {
+    let claims = parts.map { parts.count > 1 ? $0.claims(in: tree) : [] }
     var counts: [ByteString: Int] = [:]
     for claim in claims.joined() {
       counts[claim, default: 0] += 1
@@ -36,7 +38,12 @@ struct ArgoPart {
         separate.append(part)
       }
     }
-    guard together.count > 1 else { return parts }
+    guard together.count > 1 else {
+      for index in together.indices {
+        together[index].cluster.identifier = identifier
+      }
+      return together + separate
+    }
 
     let clusters = together.map(\.cluster)
     let others: ByteString =
@@ -47,7 +54,7 @@ struct ArgoPart {
       hasFailures: origins.contains(where: \.hasFailures))
     let whole = Cluster(
       name: "\(clusters[0].name) and \(others)",
-      identifier: clusters.map(\.identifier).first { !$0.isEmpty } ?? "",
+      identifier: identifier,
       objects: clusters.flatMap(\.objects),
       namespaces: clusters.flatMap(\.namespaces), isDeclared: true, origin: origin)
     return [ArgoPart(cluster: whole, applications: Set(together.flatMap(\.applications)))]

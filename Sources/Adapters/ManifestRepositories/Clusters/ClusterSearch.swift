@@ -199,7 +199,7 @@ struct ClusterSearch {
   }
 
   private func identifier(at folder: String, for destination: ByteString) -> ByteString {
-    let path = ByteString(Paths.relative(folder, to: survey.checkout.root))
+    let path = survey.identifier(of: folder)
     return destination.isEmpty ? path : "\(path) to \(destination)"
   }
 

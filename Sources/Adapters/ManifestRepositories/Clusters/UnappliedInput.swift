@@ -131,7 +131,10 @@ struct UnappliedInput {
         joined.formUnion(parts)
         loose += rendering.objects.map(Loose.object)
       } else {
-        clusters.append(Cluster(name: survey.names[build.root.path], objects: rendering.objects))
+        clusters.append(
+          Cluster(
+            name: survey.names[build.root.path],
+            identifier: survey.identifier(of: build.root.folder), objects: rendering.objects))
       }
     }
   }

@@ -50,23 +50,23 @@ struct BuildPlan {
   private let index: FileIndex
   private let remotes: Remotes
   private let builds: Builds
-  private let incomplete: Set<String>
+  private let partial: PartialBuild?
   private var copiedFolders: [String: (name: String, size: Size)] = [:]
   /// The folders that are being copied, outermost first.
   private var including: [String]
   private var size = Size()
 
   /// - Parameter builds: builds the folders that hold the configurations of plugins.
-  /// - Parameter incomplete: the files that are known to lack objects. Patches above them may miss.
+  /// - Parameter partial: drops the entries for objects that were left out.
   init(
     of root: Kustomization, in index: FileIndex, _ remotes: Remotes, _ builds: Builds,
-    within folders: [String] = [], lacking incomplete: Set<String> = []
+    within folders: [String] = [], as partial: PartialBuild? = nil
   ) {
     self.root = root
     self.index = index
     self.remotes = remotes
     self.builds = builds
-    self.incomplete = incomplete
+    self.partial = partial
     including = folders
 
     var traced = root
@@ -127,10 +127,7 @@ struct BuildPlan {
     including.append(source.folder)
     defer { including.removeLast() }
 
-    let mayMiss =
-      !incomplete.isEmpty
-      && (source.isComponent || !incomplete.isDisjoint(with: index.parts(of: source).all))
-    var content = mayMiss ? source.withOptionalPatches(in: index).content : source.content
+    var content = partial?.content(of: source) ?? source.content
     for field: ByteString in ["helmCharts", "helmChartInflationGenerator"]
     where !content.list(field).isEmpty {
       leaveOut(.generator, "\(field)", of: source, as: .generator)

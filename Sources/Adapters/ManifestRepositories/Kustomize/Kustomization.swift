@@ -48,17 +48,18 @@ struct Kustomization {
     "secretgenerator",
   ]
 
+  static let generators: [(field: ByteString, kind: ByteString)] = [
+    ("configMapGenerator", "ConfigMap"), ("secretGenerator", "Secret"),
+  ]
+
   var isComponent: Bool { content["kind"] == "Component" }
 
   /// The kinds and names of the objects that it generates, without their data.
   var generatedObjects: [Value] {
-    let generators: [(field: ByteString, kind: Value)] = [
-      ("configMapGenerator", "ConfigMap"), ("secretGenerator", "Secret"),
-    ]
-    return generators.flatMap { field, kind in
+    Self.generators.flatMap { field, kind in
       content.list(field).map { entry in
         let metadata = Value.emptyObject.with("name", entry["name"])
-        return .object(["apiVersion": "v1", "kind": kind, "metadata": metadata])
+        return .object(["apiVersion": "v1", "kind": .string(kind), "metadata": metadata])
       }
     }
   }

@@ -23,13 +23,12 @@ struct Renderer {
   // MARK: Preparing
 
   /// Prepares a run of kustomize.
-  /// - Parameter incomplete: the files that lack objects, so that patches may have no target.
-  func build(of root: Kustomization, for sync: Sync? = nil, lacking incomplete: Set<String> = [])
+  func build(of root: Kustomization, for sync: Sync? = nil, as partial: PartialBuild? = nil)
     -> Build
   {
     let remotes = BuildPlan.Remotes(
       areFetched: options.fetchesRemoteBases, excluded: options.search.excluded)
-    let plan = BuildPlan(of: root, in: index, remotes, options.builds, lacking: incomplete)
+    let plan = BuildPlan(of: root, in: index, remotes, options.builds, as: partial)
     return build(root, plan, for: sync)
   }
 
@@ -172,18 +171,23 @@ struct Renderer {
     return rendering
   }
 
-  /// A patch may fail only because a part was left out. If the build cannot do without such patches,
+  /// A change may fail only because a part was left out. If the build cannot do without such changes,
   /// no object gets its changes or a verdict.
   private func unpatchedObjects(of build: Build, after problem: BuildPlan.Problem) -> Rendering? {
     let leftOut = build.plan?.leftOut ?? []
     guard let missing = leftOut.first(where: { KustomizeError.mayBeDue(to: $0, problem) }) else {
       return nil
     }
-    if let plan = self.build(of: build.root, for: build.sync, lacking: Set(leftOut.map(\.file)))
-      .plan,
-      plan.problems.isEmpty, case .success(let output) = options.builds.objects(of: plan.input)
+    let partial = PartialBuild(of: build, in: index)
+    if let plan = self.build(of: build.root, for: build.sync, as: partial).plan,
+      plan.problems.isEmpty,
+      case .success(let output) = options.builds.objects(of: plan.input)
     {
-      return Rendering(objects: traced(plan.objects(from: output), of: build))
+      var objects = traced(plan.objects(from: output), of: build)
+      for position in objects.indices where partial.lacksChanges(to: objects[position].value) {
+        objects[position].gap = missing.omission
+      }
+      return Rendering(objects: objects)
     }
 
     let files = build.parts.resources.filter { file in !leftOut.contains { $0.file == file } }

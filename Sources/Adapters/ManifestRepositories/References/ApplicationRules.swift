@@ -24,6 +24,30 @@ struct ApplicationRules {
     return notes.map { $0.doubted(because: object.gap) }
   }
 
+  /// Whether the project of an Application is known to keep it from creating its Namespace.
+  func refusesNamespace(of application: ArgoApplication) -> Bool {
+    guard application.createsNamespace, !areProjectsExtended,
+      let project = projects[application.project].flatMap(Self.only)
+    else { return false }
+    let metadata = Value.object(["name": .string(application.destination.namespace)])
+    let namespace = Value.object(["apiVersion": "v1", "kind": "Namespace", "metadata": metadata])
+    return !project.permits(kindOf: namespace, isNamespaced: false)
+  }
+
+  /// An Application can belong to only one ApplicationSet.
+  static func checkOwners(of objects: [RenderedObject]) -> [Note] {
+    var owners: [ByteString: RenderedObject] = [:]
+    return objects.compactMap { object in
+      guard let set = object.generator?.string("metadata", "name"),
+        let other = owners.updateValue(object, forKey: object.title),
+        let otherSet = other.generator?.string("metadata", "name"), otherSet != set
+      else { return nil }
+      let message: ByteString = "the ApplicationSet \(otherSet) generates the \(object.title) too"
+      return Note(.rejection, about: object, at: "metadata.name", message).caused(by: other.causes)
+        .doubted(because: object.gap ?? other.gap)
+    }
+  }
+
   private func check(_ object: RenderedObject, _ application: ArgoApplication) -> [Note] {
     let destination = application.destination
     guard destination.name.isEmpty != destination.server.isEmpty else {
@@ -45,9 +69,18 @@ struct ApplicationRules {
     notes += verdict(
       project.admits(applicationIn: object.value.string("metadata", "namespace")) ? true : nil,
       on: object, at: "metadata.namespace", "\(object.title) among its sourceNamespaces", project)
+    let place: ByteString =
+      "the namespace \"\(destination.namespace)\" of \(destination.name)\(destination.server)"
     notes += verdict(
       project.permits(namespace: destination.namespace, in: destination), on: object,
-      at: "spec.destination", "that of \(object.title) among its destinations", project)
+      at: "spec.destination", "\(place) among its destinations", project)
+
+    // Without metadata, Argo CD leaves an existing Namespace alone, and the references report a missing one.
+    if application.namespaceMetadata != nil, refusesNamespace(of: application) {
+      notes += verdict(
+        false, on: object, at: "spec.syncPolicy.managedNamespaceMetadata",
+        "Namespace among its cluster-scoped kinds", project)
+    }
 
     // The Secret of a repository can also add it to a project, so this is no error.
     for source in application.sources

@@ -20,7 +20,7 @@ struct ClusterReferences {
 
   init(
     among objects: [RenderedObject], _ origin: Cluster.Origin, _ scopes: KindScopes,
-    _ survey: Survey
+    _ rules: ApplicationRules, _ survey: Survey
   ) {
     self.objects = objects
     self.origin = origin
@@ -29,11 +29,15 @@ struct ClusterReferences {
 
     present.insert(Self.preinstalled)
     present.insert(origin.roots.map { ObjectName("Namespace", $0.namespace) })
+    func names(dueTo object: Value) -> [ObjectName] {
+      ArgoApplication(object).map(rules.refusesNamespace) == true
+        ? [] : ObjectName.all(dueTo: object)
+    }
     for object in objects {
-      present.insert(ObjectName.all(dueTo: object.value))
+      present.insert(names(dueTo: object.value))
       // The Application itself may be in another cluster.
       if let sync = object.appliedBy, sync.flux == nil {
-        present.insert(ObjectName.all(dueTo: sync.object.value))
+        present.insert(names(dueTo: sync.object.value))
       }
     }
 

@@ -72,8 +72,14 @@ struct CreationOrder {
   /// Source: https://argo-cd.readthedocs.io/en/stable/user-guide/sync-waves.
   private static func wave(of object: RenderedObject) -> (phase: Int, wave: Int64) {
     let annotations = object.value[path: "metadata", "annotations"] ?? .null
-    let hooks = annotations.string("argocd.argoproj.io/hook").split(separator: ",").map(\.trimmed)
-    let phase = hooks.contains("PreSync") ? -1 : hooks.isEmpty || hooks.contains("Sync") ? 0 : 1
-    return (phase, Int64(annotations.string("argocd.argoproj.io/sync-wave")) ?? 0)
+    // Argo CD also takes the hooks of Helm, unless the object has its own.
+    let written = annotations.string(
+      "argocd.argoproj.io/hook", or: annotations.string("helm.sh/hook"))
+    let hooks = Set(written.split(separator: ",").map(\.trimmed))
+    let isEarly = !hooks.isDisjoint(with: ["PreSync", "pre-install", "pre-upgrade"])
+    let isRegular = hooks.isEmpty || !hooks.isDisjoint(with: ["Sync", "crd-install"])
+    let wave = annotations.string(
+      "argocd.argoproj.io/sync-wave", or: annotations.string("helm.sh/hook-weight"))
+    return (isEarly ? -1 : isRegular ? 0 : 1, Int64(wave) ?? 0)
   }
 }

@@ -56,8 +56,10 @@ struct Deployment {
     clusters = search.clusters
     trail = unapplied.trail
 
-    for (_, parts) in search.argoParts.sorted(by: { $0.key < $1.key }) {
-      add(ArgoPart.joined(parts, in: survey.tree))
+    for (destination, parts) in search.argoParts.sorted(by: { $0.key < $1.key }) {
+      add(
+        ArgoPart.joined(
+          parts, as: destination.isEmpty ? "in-cluster" : destination, in: survey.tree))
     }
     let strays = input.files.lazy.filter { !search.isApplied($0) && renderer.survey.isManifest($0) }
     trail.notes += search.unresolved.notes(in: survey, strays: Array(strays.prefix(1)))
@@ -100,12 +102,13 @@ struct Deployment {
       guard let origin = cluster.origin else { continue }
       let objects = cluster.objects.flatMap { [$0] + trail.applications(of: $0) }
       let scopes = KindScopes(of: objects.map(\.value))
-      let references = ClusterReferences(among: objects, origin, scopes, survey)
+      let projects = objects.compactMap(AppProject.init) + (origin.isRemote ? sharedProjects : [])
+      let rules = ApplicationRules(projects: projects, scopes, survey.toolSettings)
+      let references = ClusterReferences(among: objects, origin, scopes, rules, survey)
       applied.insert(references.present.all)
       missingObjects += references.missingObjects(concerning: input)
 
-      let projects = objects.compactMap(AppProject.init) + (origin.isRemote ? sharedProjects : [])
-      let rules = ApplicationRules(projects: projects, scopes, survey.toolSettings)
+      trail.notes += ApplicationRules.checkOwners(of: objects)
       for object in objects {
         trail.notes += rules.check(object) + notes(about: object, localSources)
       }
@@ -126,13 +129,19 @@ struct Deployment {
   /// Returns what keeps an object of Flux or Argo CD from working, or from being judged.
   private func notes(about object: RenderedObject, _ localSources: Set<ByteString>) -> [Note] {
     if let application = ArgoApplication(object.value) {
-      return application.sharedValueFiles.compactMap { file in
-        guard !file.isOptional, localSources.contains(file.source.version),
-          survey.locations(of: file.path, near: object.origin).isEmpty
-        else { return nil }
-        let message: ByteString = "the repository has no file \(file.path.joined(separator: "/"))"
-        return Note(.rejection, about: object, at: file.field, message).doubted(because: object.gap)
+      // The walk has seen these only for the sources that it has followed.
+      let unmodelled = application.unmodelled.map {
+        Note(Omission(.unmodelled, "\($0) of \(object.title)"), about: object)
       }
+      return unmodelled
+        + application.sharedValueFiles.compactMap { file in
+          guard !file.isOptional, localSources.contains(file.source.version),
+            survey.locations(of: file.path, near: object.origin).isEmpty
+          else { return nil }
+          let message: ByteString = "the repository has no file \(file.path.joined(separator: "/"))"
+          return Note(.rejection, about: object, at: file.field, message).doubted(
+            because: object.gap)
+        }
     }
 
     guard let settings = FluxKustomization(object.value) else { return [] }

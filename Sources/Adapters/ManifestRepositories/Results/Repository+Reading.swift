@@ -84,7 +84,7 @@ extension Repository {
     for cluster in deployment.clusters {
       let files = cluster.objects.map { add($0, of: input) }
       clusters.append(ClusterManifests(files, name: cluster.name, isDeclared: cluster.isDeclared))
-      if cluster.isDeclared { identifiers[cluster.name] = cluster.identifier }
+      identifiers[cluster.name] = cluster.identifier
     }
     if !unapplied.crdFiles.isEmpty {
       clusters.append(ClusterManifests(unapplied.crdFiles.map { add(file: $0, isInput: false) }))

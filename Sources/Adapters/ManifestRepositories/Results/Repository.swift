@@ -35,7 +35,7 @@ package struct Repository {
   /// What could not be read around the input. It may hold rules and variables for the input.
   package internal(set) var unread: [ManifestError] = []
   package internal(set) var unknownVariables: Set<ByteString> = []
-  /// For the clusters of Flux and Argo CD, by name, a name that does not depend on the command line.
+  /// For each cluster and overlay, by name, another name that does not depend on the command line.
   package internal(set) var identifiers: [ByteString: ByteString] = [:]
   /// Whether input without objects is a mistake. Named files may all belong to other tools.
   package internal(set) var expectsObjects = false

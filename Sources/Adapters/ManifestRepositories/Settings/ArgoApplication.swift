@@ -47,8 +47,13 @@ struct ArgoApplication {
         name: $0.string("name"), server: $0.string("server"), namespace: $0.string("namespace"))
     }
     (syncOptions, namespaceMetadata) = spec.nested("syncPolicy") { policy in
-      // These say when Argo CD applies.
-      policy.ignore("automated", "retry", "manualDefaults")
+      // These say when Argo CD applies. A template easily gives them the wrong type.
+      policy.ignore("retry", "manualDefaults")
+      policy.nested("automated") { automated in
+        for name: ByteString in ["enabled", "prune", "selfHeal", "allowEmpty"] {
+          _ = automated.flag(name)
+        }
+      }
       let metadata = policy.read("managedNamespaceMetadata", as: \.object)
       return (policy.strings("syncOptions"), metadata.map(Value.object))
     }

@@ -143,6 +143,12 @@ struct Survey {
     folder == checkout.root || namedFolders.contains(folder) && !checkout.isGit
   }
 
+  /// Returns a name for a folder that does not depend on the working folder.
+  func identifier(of folder: String) -> ByteString {
+    ByteString(
+      Paths.relative(folder, to: Paths.ancestry(of: folder).first(where: isTop) ?? checkout.root))
+  }
+
   /// Returns a file that has a Flux Kustomization of this name, in any namespace.
   func file(withKustomizationNamed name: ByteString) -> String? {
     syncs.filter { $0.value.contains { $0.flux != nil && $0.name == name } }.keys.min()

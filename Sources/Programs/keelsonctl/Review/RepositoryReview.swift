@@ -44,7 +44,8 @@ struct RepositoryReview {
   mutating func findings() async throws -> Findings {
     var parts: [(cluster: ByteString, findings: Findings)] = []
     for (index, cluster) in clusters.enumerated() {
-      let (findings, invalid) = try await review([index])
+      var (findings, invalid) = try await review([index])
+      findings.assign(toCluster: repository.identifiers[cluster.name] ?? "")
       parts.append((cluster.name, findings))
       errors += invalid
     }
@@ -55,11 +56,16 @@ struct RepositoryReview {
       in: clusters.map { ManifestConflicts(in: repository.input(of: $0), namespace: namespace) })
     for group in repository.combinations(of: clusters, defining: definitions) {
       let name: ByteString = "\(clusters[group[0]].name) with other manifests of no cluster"
-      let (findings, invalid) = try await review(group)
+      var (findings, invalid) = try await review(group)
       if let new = invalid.first(where: { !errors.contains($0) && isApplied($0) }) {
         unseen.append("\(name), which are invalid together: \(new)")
         continue
       }
+      let first = clusters[group[0]]
+      let start: ByteString =
+        first.isDeclared ? "\(repository.identifiers[first.name] ?? "") with " : ""
+      findings.assign(
+        toCluster: start + "manifests of no cluster", combining: group.map { parts[$0].findings })
       parts.append((name, findings))
       for index in group where !clusters[index].isDeclared {
         parts[index].findings.dropMissingReferences()
@@ -109,9 +115,6 @@ struct RepositoryReview {
     }
     findings.locate(
       in: files, namespace: ByteString(namespace ?? "default"), traced: repository.traced)
-    if let identifier = repository.identifiers[clusters[group[0]].name] {
-      findings.assign(toCluster: identifier)
-    }
     findings.consider(group.flatMap { repository.charts(in: clusters[$0]) })
     return (findings, errors)
   }

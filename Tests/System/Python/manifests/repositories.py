@@ -232,12 +232,21 @@ class Access(Repository):
     def test_a_baseline_holds_for_its_clusters_from_any_folder(self):
         admin = binding("ann", "kube-system", "admin", "ann", "ClusterRole")
         self.write({f"clusters/{name}/a.yaml": [flux("apps", name)] for name in ("staging", "live")})
+        self.write({"examples/a.yaml": [binding("bob", "kube-system", "admin", "bob", "ClusterRole")]})
         self.write({"staging/a.yaml": [admin], "live/a.yaml": [config_map("a")]})
         self.command("kube", "check-access", "-R", "-f", "../repo", "--write-accepted=../accepted.yaml")
         words = ["kube", "check-access", "-R", "-f", ".", "--accepted=../accepted.yaml"]
         self.command(*words)
-        self.write({"live/a.yaml": [admin]})
-        self.assertIn("clusters/live", self.command(*words, code=1))
+        for source in "staging", "examples":
+            self.write({"live/a.yaml": (self.root / source / "a.yaml").read_text()})
+            self.assertIn("clusters/live", self.command(*words, code=1))
+
+    def test_a_baseline_survives_a_new_folder_of_applications(self):
+        self.write({"root/a.yaml": [application("shop", "shop")],
+                    "shop/a.yaml": [binding("a", "kube-system", "admin", "ann", "ClusterRole")]})
+        self.command("kube", "check-access", "-R", "-f", ".", "--write-accepted=../accepted.yaml")
+        self.write({"monitoring/a.yaml": [application("logs", "logs")], "logs/a.yaml": [config_map("a")]})
+        self.command("kube", "check-access", "-R", "-f", ".", "--accepted=../accepted.yaml")
 
     def test_check_access(self):
         role = manifest("Role", "deployer", "shop", rules=[{"apiGroups": [""], "resources": ["pods"], "verbs": ["create"]}])
