@@ -173,6 +173,7 @@ let package = Package(
 
     // Base: utilities that every layer may use.
     module("Base/Primitives", ["CKeelsonChecksum", "CKeelsonSearch"]),
+    module("Base/Memory"),
     module("Base/Descriptors", ["Primitives"]),
     module("Base/Environment", ["Primitives"]),
     module("Base/LinuxEnvironment", ["Descriptors", "Environment", "Primitives"]),
@@ -189,7 +190,7 @@ let package = Package(
       "Store/Raft", ["Primitives", deque]),
     module("Store/WriteAheadLog", ["Primitives", "Environment"]),
     module("Store/Engine", ["Primitives", "CKeelsonRocksDB", "CKeelsonRocksFlush"]),
-    module("Store/MVCC", ["Primitives", "Engine", deque]),
+    module("Store/MVCC", ["Memory", "Primitives", "Engine", deque]),
     module("Store/Access", ["Primitives"]),
     module(
       "Store/ReplicaCore",
@@ -204,9 +205,9 @@ let package = Package(
     module(
       "Store/Member",
       [
-        "Primitives", "Environment", "LinuxEnvironment", "Engine", "MVCC", "Raft", "ReplicaCore",
-        "Access", "WriteAheadLog", "Storage", "Telemetry", "SnapshotFile", "CKeelsonFutex",
-        "Descriptors",
+        "Memory", "Primitives", "Environment", "LinuxEnvironment", "Engine", "MVCC", "Raft",
+        "ReplicaCore", "Access", "WriteAheadLog", "Storage", "Telemetry", "SnapshotFile",
+        "CKeelsonFutex", "Descriptors",
         deque,
       ]),
 
@@ -313,7 +314,7 @@ let package = Package(
       "ObjectTools/ObjectRecovery",
       [
         "APIMachinery", "Controllers", "Dependencies", "Documents", "FieldManager", "Kinds",
-        "StoredObjects", "ObjectPrinting", "Primitives", "Registry", "Serialization",
+        "StoredObjects", "ObjectPrinting", "Memory", "Primitives", "Registry", "Serialization",
       ]),
     module(
       "ObjectTools/TakeoverPreflight",
@@ -355,7 +356,7 @@ let package = Package(
     module(
       "Network/HTTPServer",
       nio + [
-        "CKeelsonISAL", "CKeelsonNGHTTP2", "Certificates", "HTTPTransport", "Primitives",
+        "CKeelsonISAL", "CKeelsonNGHTTP2", "Certificates", "HTTPTransport", "Memory", "Primitives",
         .product(name: "NIOHTTP1", package: "swift-nio"),
         .product(name: "NIOTLS", package: "swift-nio"),
         .product(name: "NIOWebSocket", package: "swift-nio"),
@@ -460,7 +461,7 @@ let package = Package(
       "Adapters/Recovery",
       [
         "APIMachinery", "Archive", "Documents", "Encryption", "Environment", "LinuxEnvironment",
-        "MVCC", "Member", "ObjectRecovery", "Primitives", "Serialization", "SnapshotFile",
+        "MVCC", "Member", "ObjectRecovery", "Memory", "Primitives", "Serialization", "SnapshotFile",
         "StoredObjects",
       ]),
     module(
@@ -491,7 +492,7 @@ let package = Package(
       "Servers/EtcdAPI",
       nio + [
         "Access", "CKeelsonWebPage", "Environment", "EtcdProtocol", "HTTPServer", "HTTPTransport",
-        "Identity", "LinuxEnvironment", "MVCC", "Member", "Primitives", "ReplicaCore",
+        "Identity", "LinuxEnvironment", "MVCC", "Member", "Memory", "Primitives", "ReplicaCore",
         "SnapshotFile", "Telemetry", protobuf,
       ]),
     module(
@@ -505,7 +506,7 @@ let package = Package(
       "Servers/KubernetesRuntime",
       [
         "APIMachinery", "Access", "Controllers", "Encoding", "Encryption", "Environment",
-        "LinuxEnvironment", "MVCC", "Member", "Primitives", "Registry", "ReplicaCore",
+        "LinuxEnvironment", "MVCC", "Member", "Memory", "Primitives", "Registry", "ReplicaCore",
         "Serialization", deque,
       ]),
     module(
@@ -526,8 +527,8 @@ let package = Package(
       "Servers/KubernetesWebhooks",
       [
         "APIMachinery", "Admission", "Environment", "HTTPTransport", "KubernetesMetrics",
-        "KubernetesRuntime", "LinuxEnvironment", "MVCC", "Member", "Primitives", "Registry",
-        "Requests", "Serialization", deque,
+        "KubernetesRuntime", "LinuxEnvironment", "MVCC", "Member", "Memory", "Primitives",
+        "Registry", "Requests", "Serialization", deque,
       ]),
     module(
       "Servers/KubernetesAuthentication",
@@ -546,9 +547,8 @@ let package = Package(
         "HTTPTransport", "Identity", "Kinds", "KubernetesAuthentication", "KubernetesCaches",
         "KubernetesMetrics", "KubernetesRuntime", "KubernetesWebhooks", "LinuxEnvironment", "MVCC",
         "ManifestFolders", "Manifests", "Member", "StoredObjects", "ObjectPrinting",
-        "ObjectRecovery", "Primitives", "Proxy", "Recovery", "Registry", "ReplicaCore", "Requests",
-        "Revocation",
-        "Serialization", "SnapshotFile", "Telemetry", deque,
+        "ObjectRecovery", "Memory", "Primitives", "Proxy", "Recovery", "Registry", "ReplicaCore",
+        "Requests", "Revocation", "Serialization", "SnapshotFile", "Telemetry", deque,
       ]),
     module(
       "Servers/JobObjects",
@@ -578,7 +578,8 @@ let package = Package(
         "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics", "KubernetesRuntime",
         "KubernetesWebhooks",
         "LinuxEnvironment", "MVCC", "Member", "StoredObjects", "ObjectPrinting", "PeerTransport",
-        "Primitives", "Proxy", "Recovery", "Registry", "ReplicaCore", "Replication", "Requests",
+        "Memory", "Primitives", "Proxy", "Recovery", "Registry", "ReplicaCore", "Replication",
+        "Requests",
         "S3",
         "Serialization", "ServiceRecords", "SnapshotFile", "SnapshotInput", "Storage", "Telemetry",
         "URLs", "EtcdTakeover",
@@ -726,7 +727,7 @@ let package = Package(
     tests(
       "Network/HTTPTransport",
       nio + [
-        "HTTPServer", "HTTPTransport", "Primitives",
+        "HTTPServer", "HTTPTransport", "Memory", "Primitives",
         .product(name: "NIOEmbedded", package: "swift-nio"),
       ]),
     tests(
@@ -736,6 +737,7 @@ let package = Package(
         "Raft", "ReplicaCore", "Telemetry", "TestPeers",
       ]),
     tests("Base/Primitives", ["Primitives"]),
+    tests("Base/Memory", ["Memory", "Primitives"]),
     tests("Base/Descriptors", ["Descriptors", "Primitives"]),
     tests("Base/Environment", ["Environment", "LinuxEnvironment", "Simulation"]),
     tests("Base/Simulation", ["Simulation", "Environment"]),
@@ -749,7 +751,7 @@ let package = Package(
       "Store/WriteAheadLog",
       ["WriteAheadLog", "Environment", "LinuxEnvironment", "Primitives", "Simulation"]),
     tests("Store/Engine", ["Engine", "Primitives"]),
-    tests("Store/MVCC", ["MVCC", "Engine", "Primitives"]),
+    tests("Store/MVCC", ["MVCC", "Engine", "Memory", "Primitives"]),
     tests("Security/Certificates", ["Certificates", "Primitives"]),
     tests("Store/SnapshotFile", ["SnapshotFile", "Primitives", "TestPeers", "ProcessHarness"]),
     tests(
@@ -762,7 +764,7 @@ let package = Package(
       "Servers/EtcdAPI",
       [
         "Access", "EtcdAPI", "EtcdProtocol", "HTTPServer", "HTTPTransport", "Identity", "MVCC",
-        "Member", "Primitives", "ReplicaCore", "Simulation", "Telemetry", protobuf,
+        "Member", "Memory", "Primitives", "ReplicaCore", "Simulation", "Telemetry", protobuf,
       ] + nio),
     tests(
       "Servers/KubernetesAPI",
@@ -771,7 +773,8 @@ let package = Package(
         "Certificates", "Controllers", "Documents", "Encoding", "Encryption", "Environment",
         "EtcdAPI", "EtcdProtocol", "FieldManager", "HTTPServer", "HTTPTransport", "Identity",
         "KubernetesAPI", "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics",
-        "KubernetesRuntime", "KubernetesWebhooks", "MVCC", "Member", "Primitives", "ProcessHarness",
+        "KubernetesRuntime", "KubernetesWebhooks", "MVCC", "Member", "Memory", "Primitives",
+        "ProcessHarness",
         "Raft", "Registry", "ReplicaCore", "Requests", "Serialization", "StoredObjects",
         "Telemetry", protobuf,
       ], exclude: ["Golden"]),

@@ -1,4 +1,6 @@
 package import KeelsonEncryption
+internal import KeelsonMemory
+internal import KeelsonObjectRecovery
 package import KeelsonPrimitives
 package import KeelsonSerialization
 package import KeelsonStoredObjects
@@ -21,6 +23,7 @@ package struct DecryptedHistory: RecordHistory {
     try await base.forEachVersion(of: wanted.map(keys.prefix.stored)) {
       var version = $0
       version.record = keys.readable(version.record)
+      try MemoryLedger.hold(found: version.record)
       try body(version)
     }
   }
@@ -47,33 +50,50 @@ package struct DecryptedHistory: RecordHistory {
   package func records(
     at wanted: [Bytes], revision: Revision?, where isWanted: (StoredRecord) -> Bool
   ) async throws -> [StoredRecord] {
-    var found = try await base.records(at: wanted.map(keys.prefix.stored), revision: revision) {
-      isWanted(keys.readable($0))
+    var found = Selection(keys: keys)
+    let records = try await base.records(at: wanted.map(keys.prefix.stored), revision: revision) {
+      found.takes($0, if: isWanted)
     }
-    decrypt(&found)
-    return found
+    return try found.finish(consume records)
   }
 
   package func replacedRecords(
     at wanted: [Bytes], since revision: Revision, where isWanted: (StoredRecord) -> Bool
   ) async throws -> [StoredRecord] {
-    var found = try await base.replacedRecords(at: wanted.map(keys.prefix.stored), since: revision)
-    {
-      isWanted(keys.readable($0))
+    var found = Selection(keys: keys)
+    let records = try await base.replacedRecords(
+      at: wanted.map(keys.prefix.stored), since: revision
+    ) {
+      found.takes($0, if: isWanted)
     }
-    decrypt(&found)
-    return found
+    return try found.finish(consume records)
   }
 
   package func revision(at moment: PastMoment) async throws -> Revision? {
     try await base.revision(at: moment)
   }
+}
 
-  /// It works in place, so that no value is in memory both encrypted and in clear text for long.
-  private func decrypt(_ records: inout [StoredRecord]) {
+/// Selects the records of one read, for as long as there is memory for them.
+private struct Selection {
+  let keys: EncryptionKeys
+  var shortage: MemoryShortage?
+
+  mutating func takes(_ stored: StoredRecord, if isWanted: (StoredRecord) -> Bool) -> Bool {
+    guard shortage == nil else { return false }
+    let record = keys.readable(stored)
+    guard isWanted(record) else { return false }
+    do { try MemoryLedger.hold(found: record) } catch { shortage = error }
+    return shortage == nil
+  }
+
+  /// Decrypts in place, so that no value is in memory both encrypted and in clear text for long.
+  func finish(_ records: consuming [StoredRecord]) throws(MemoryShortage) -> [StoredRecord] {
+    if let shortage { throw shortage }
     for index in records.indices {
       records[index] = keys.readable(records[index])
     }
+    return records
   }
 }
 

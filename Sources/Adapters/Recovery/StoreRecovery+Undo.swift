@@ -2,6 +2,7 @@ internal import KeelsonAPIMachinery
 internal import KeelsonArchive
 internal import KeelsonEncryption
 internal import KeelsonEnvironment
+internal import KeelsonMemory
 internal import KeelsonObjectRecovery
 internal import KeelsonPrimitives
 internal import KeelsonStoredObjects
@@ -56,7 +57,9 @@ extension StoreRecovery {
 
     // This is only a hint, and a request that confirms a plan has had it.
     if request.expectedPlan == nil {
-      let accident = try? await search.widerAccident(before: period.start, in: period.history)
+      let accident = try? await MemoryLedger.forgetting {
+        try await search.widerAccident(before: period.start, in: period.history)
+      }
       findings.surroundings = accident.map(RecoveryReport.Surroundings.init)
     }
 

@@ -36,6 +36,12 @@ void keelson_heap_join_at_once(void) { mallopt(M_MXFAST, 0); }
 
 size_t keelson_heap_loose_bytes(void) { return mallinfo2().fsmblks; }
 
+void keelson_heap_usage(size_t *live, size_t *unused) {
+  struct mallinfo2 info = mallinfo2();
+  *live = info.uordblks + info.hblkhd;
+  *unused = info.fordblks;
+}
+
 void keelson_heap_trim(void) { malloc_trim(0); }
 
 void *keelson_heap_reserve(size_t bytes) {

@@ -1,4 +1,5 @@
 internal import KeelsonHTTPTransport
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import NIOCore
 internal import NIOSSL
@@ -8,7 +9,7 @@ internal import Synchronization
 final class ConnectionAcceptor: Sendable {
   let configuration: ServerConfiguration
   let registry: ConnectionRegistry
-  let budget: ResponseBudget
+  let budget: MemoryBudget
   let requests: RequestBudget
   private let mailboxes: [ObjectIdentifier: EventLoopMailbox]
   private let descriptors: DescriptorReserve
@@ -17,8 +18,8 @@ final class ConnectionAcceptor: Sendable {
 
   init(
     configuration: ServerConfiguration, mailboxes: [ObjectIdentifier: EventLoopMailbox],
-    registry: ConnectionRegistry, budget: ResponseBudget,
-    requests: RequestBudget = RequestBudget(limit: .max)
+    registry: ConnectionRegistry, budget: MemoryBudget,
+    requests: RequestBudget = RequestBudget()
   ) throws(TransportError) {
     self.requests = requests
     self.configuration = configuration

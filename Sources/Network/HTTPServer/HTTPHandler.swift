@@ -103,6 +103,12 @@ public final class HTTPResponder: @unchecked Sendable {
     return allowance?.setAside() ?? true
   }
 
+  /// Releases the reservation of the request's body, which the handler now counts in one of its own.
+  package func releaseRequestBudget() {
+    mailbox.assertInEventLoop()
+    allowance = nil
+  }
+
   /// Starts a streamed response.
   public func begin(status: Int, headers: Headers = []) {
     mailbox.assertInEventLoop()

@@ -1,5 +1,6 @@
 internal import Glibc
 public import KeelsonHTTPTransport
+package import KeelsonMemory
 internal import KeelsonPrimitives
 internal import NIOCore
 public import NIOPosix
@@ -12,49 +13,39 @@ public final class HTTPServer: Sendable {
   private let ownsGroup: Bool
   private let mailboxes: [ObjectIdentifier: EventLoopMailbox]
   private let connections = ConnectionRegistry()
-  private let budget: ResponseBudget
+  private let budget: MemoryBudget
   private let requests: RequestBudget
   private let listeners = Mutex<[any Channel]>([])
   private let isClosed = Atomic<Bool>(false)
+  private let isMonitoringUploads = Atomic<Bool>(false)
 
   private static let backlog: ChannelOptions.Types.BacklogOption.Value = 1_024
 
+  /// The memory budget of a server that serves no member's clients.
+  private static let defaultMemoryBytes = 2 << 30
+
   /// Creates a server without listeners.
-  /// - Parameters:
-  ///   - eventLoops: the number of event loop threads.
-  ///   - heldBytes: the limit of unsent responses over all connections. Above it, stalled clients are disconnected
-  ///     quickly.
-  ///   - requestBytes: the memory budget for large requests in progress. Further ones are queued.
-  ///   - wholeAnswerBytes: the memory budget for fully buffered responses. Further ones are rejected.
-  ///   - metrics: counts the queued requests of all listeners.
-  public convenience init(
-    eventLoops: Int = 1, heldBytes: Int = TransportLimits.heldResponseBytes,
-    requestBytes: Int = TransportLimits.heldRequestBytes, wholeResponseBytes: Int = .max,
-    metrics: TransportMetrics = TransportMetrics()
-  ) {
+  /// - Parameter eventLoops: the number of event loop threads.
+  public convenience init(eventLoops: Int = 1) {
+    self.init(eventLoops: eventLoops, memory: MemoryBudget(capacity: Self.defaultMemoryBytes))
+  }
+
+  /// - Parameter memory: counts large request bodies and unsent responses. No other server may use it.
+  package convenience init(eventLoops: Int = 1, memory: MemoryBudget) {
     self.init(
       group: MultiThreadedEventLoopGroup(numberOfThreads: max(1, eventLoops)), ownsGroup: true,
-      heldBytes: heldBytes, requestBytes: requestBytes, wholeResponseBytes: wholeResponseBytes,
-      metrics: metrics)
+      memory: memory)
   }
 
   /// Creates a server without listeners, on shared event loops that outlive it.
   public convenience init(on group: MultiThreadedEventLoopGroup) {
     self.init(
-      group: group, ownsGroup: false, heldBytes: TransportLimits.heldResponseBytes,
-      requestBytes: TransportLimits.heldRequestBytes)
+      group: group, ownsGroup: false, memory: MemoryBudget(capacity: Self.defaultMemoryBytes))
   }
 
-  private init(
-    group: MultiThreadedEventLoopGroup, ownsGroup: Bool, heldBytes: Int, requestBytes: Int,
-    wholeResponseBytes: Int = .max, metrics: TransportMetrics = TransportMetrics()
-  ) {
-    budget = ResponseBudget(limit: heldBytes)
-    requests = RequestBudget(
-      limit: requestBytes, responseLimit: wholeResponseBytes, metrics: metrics
-    ) { [connections] budget in
-      Self.endStalledRequests(budget, connections, group.next())
-    }
+  private init(group: MultiThreadedEventLoopGroup, ownsGroup: Bool, memory: MemoryBudget) {
+    budget = memory
+    requests = RequestBudget(memory)
     self.group = group
     self.ownsGroup = ownsGroup
     var mailboxes: [ObjectIdentifier: EventLoopMailbox] = [:]
@@ -62,6 +53,7 @@ public final class HTTPServer: Sendable {
       mailboxes[ObjectIdentifier(loop)] = EventLoopMailbox(eventLoop: loop)
     }
     self.mailboxes = mailboxes
+    memory.observeWaits { [weak self] in self?.monitorUploads() }
   }
 
   /// Starts listening.
@@ -122,13 +114,16 @@ public final class HTTPServer: Sendable {
   }
 
   /// Rejects stalled uploads once a second, for as long as other requests wait for memory.
-  private static func endStalledRequests(
-    _ budget: RequestBudget, _ connections: ConnectionRegistry, _ loop: any EventLoop
-  ) {
-    loop.scheduleTask(in: .seconds(1)) {
-      guard budget.isAwaited() else { return }
+  private func monitorUploads() {
+    guard !isClosed.load(ordering: .relaxed),
+      !isMonitoringUploads.exchange(true, ordering: .sequentiallyConsistent)
+    else { return }
+
+    group.next().scheduleTask(in: .seconds(1)) { [self] in
+      isMonitoringUploads.store(false, ordering: .sequentiallyConsistent)
+      guard budget.statistics.waiting > 0 else { return }
       connections.endStalledRequests()
-      endStalledRequests(budget, connections, loop)
+      monitorUploads()
     }
   }
 

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import KeelsonHTTPTransport
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import NIOCore
 
@@ -11,13 +12,13 @@ internal import NIOCore
 /// `@unchecked Sendable`: confined to the connection's event loop.
 final class StalledClientMonitor: @unchecked Sendable {
   private let channel: any Channel
-  private let budget: ResponseBudget
+  private let budget: MemoryBudget
   private let onStall: () -> Void
   private let descriptor: NIOBSDSocket.Handle?
   /// The number of response bytes written to the channel. Control frames are excluded, because they do not show that
   /// the client reads responses.
   private var sentBytes = 0
-  /// The number of response bytes not yet written to the channel, and the total counted in the `ResponseBudget`.
+  /// The number of response bytes not yet written to the channel, and the total counted in the `MemoryBudget`.
   private var waitingBytes = 0
   private var accountedBytes = 0
   /// The client's last observed read progress, and when it changed.
@@ -34,10 +35,10 @@ final class StalledClientMonitor: @unchecked Sendable {
   /// The number of unread response bytes that is tolerated indefinitely.
   private static let negligibleBytes = 65_536
   private static let checkInterval = TimeAmount.seconds(1)
-  /// How long a client may read nothing: normally, and while the server's unsent responses exceed their memory budget.
+  /// How long a client may read nothing: normally, and while responses crowd the memory budget.
   private static let stallTimeout = TimeAmount.lasting(Double(TransportLimits.stalledClientSeconds))
   private static let shortStallTimeout = TimeAmount.seconds(1)
-  /// The interval of the minimum throughput check, which applies only while unsent responses exceed their memory
+  /// The interval of the minimum throughput check, which applies only while responses crowd the memory
   /// budget. It keeps a client from holding a response in memory forever by reading a few bytes at a time.
   private static let paceInterval = TimeAmount.seconds(10)
   private static let slowBytes = 10 * TransportLimits.slowClientBytesPerSecond
@@ -47,7 +48,7 @@ final class StalledClientMonitor: @unchecked Sendable {
   private static let linger = TimeAmount.milliseconds(200)
 
   /// Creates a monitor that calls `onStall` before it disconnects a stalled client.
-  init(_ channel: any Channel, budget: ResponseBudget, onStall: @escaping () -> Void) {
+  init(_ channel: any Channel, budget: MemoryBudget, onStall: @escaping () -> Void) {
     self.channel = channel
     self.budget = budget
     self.onStall = onStall
@@ -68,11 +69,11 @@ final class StalledClientMonitor: @unchecked Sendable {
     channel.eventLoop.scheduleTask(in: Self.checkInterval) { self.check() }
   }
 
-  /// Removes a closed connection's bytes from the `ResponseBudget`.
+  /// Removes a closed connection's bytes from the `MemoryBudget`.
   func end() { account(0) }
 
   private func account(_ bytes: Int) {
-    budget.change(by: bytes - accountedBytes)
+    budget.addUnsent(bytes - accountedBytes)
     accountedBytes = bytes
   }
 
@@ -98,13 +99,14 @@ final class StalledClientMonitor: @unchecked Sendable {
     if now - pace.at >= Self.paceInterval {
       let isSlow = abs(position - pace.taken) < Self.slowBytes
       pace = (position, now)
-      if isSlow, budget.isExceeded { return true }
+      if isSlow, budget.isCrowdedByResponses { return true }
     }
     if position != taken {
       (taken, takenAt) = (position, now)
       return false
     }
-    return now - takenAt >= (budget.isExceeded ? Self.shortStallTimeout : Self.stallTimeout)
+    return now - takenAt
+      >= (budget.isCrowdedByResponses ? Self.shortStallTimeout : Self.stallTimeout)
   }
 
   private func disconnect() {

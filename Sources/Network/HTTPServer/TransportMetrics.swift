@@ -15,10 +15,6 @@ public final class TransportMetrics: Sendable {
   public let refusedConnections = Atomic<Int>(0)
   /// The number of connections dropped because the client stopped reading.
   public let stalledConnections = Atomic<Int>(0)
-  /// The number of large requests currently waiting for a memory reservation.
-  public let waitingRequests = Atomic<Int>(0)
-  /// The total number of large requests that were queued.
-  public let delayedRequests = Atomic<Int>(0)
   private let byPath = Mutex<[String: MethodMetrics]>([:])
   let clients = ClientVersions()
 

@@ -5,19 +5,14 @@ public enum TransportLimits {
   public static let streamBufferBytes = 262_144
   /// The size of a connection's unsent responses at which the server stops reading its requests.
   public static let connectionResponseBytes = 16_777_216
-  /// The memory budget for unsent responses of all connections, reduced on low-memory hosts. Above it, connections read
-  /// fewer requests ahead, and a client that reads nothing for a second is disconnected.
-  public static let heldResponseBytes = 536_870_912
-  /// The memory budget for all in-flight requests above 16 KiB, reduced on low-memory hosts. Further requests are
-  /// queued.
-  public static let heldRequestBytes = 268_435_456
   /// How long a large request's upload may stall while other requests are queued, before it is rejected.
   public static let stalledRequestSeconds: Int64 = 2
   /// How long a large request's upload may take while other requests are queued, before it is rejected.
   public static let slowRequestSeconds: Int64 = 10
   /// How long a client with more than 64 KiB of pending responses may read nothing, before it is disconnected.
   public static let stalledClientSeconds = 60
-  /// The minimum read rate of a client while `heldResponseBytes` is exceeded. A slower client is disconnected.
+  /// The minimum read rate of a client while responses crowd the memory budget. A slower client is disconnected, as is
+  /// one that reads nothing for a second.
   public static let slowClientBytesPerSecond = 4_096
   /// The size above which a range response is encoded incrementally, as the connection drains.
   public static let wholeResponseBytes = 65_536

@@ -1,5 +1,6 @@
 public enum RecoveryLimits {
-  /// The size of the versions that an undo holds in memory. With more, it writes nothing.
+  /// The size of the versions that an undo holds in memory. With more, it writes nothing. A member with
+  /// little memory allows less.
   public static let undoHistoryBytes = 512 * 1024 * 1024
   /// How many revisions before and after a deletion `recover` searches for a wider accident, if a
   /// tenth of them has shown a long one. It does not mention the deletions beyond them, and none at all

@@ -60,14 +60,8 @@ struct RunningServer: Sendable {
       terminate(code: 1)
     }
     let transport = TransportMetrics()
-    let memory = ResourceLimits.present.budgetBytes
     let server = HTTPServer(
-      eventLoops: ResourceLimits.present.threads,
-      heldBytes: min(TransportLimits.heldResponseBytes, memory / 8),
-      requestBytes: min(TransportLimits.heldRequestBytes, memory / 16),
-      // This bounds the responses of the JSON gateway that are being built or sent.
-      wholeResponseBytes: memory * 3 / 16,
-      metrics: transport)
+      eventLoops: ResourceLimits.present.threads, memory: configuration.requestMemory)
     configuration.onRemoved = {
       logger.critical("the member has been permanently removed from the cluster; it stops")
       Task {

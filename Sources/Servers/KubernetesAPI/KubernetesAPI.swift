@@ -8,6 +8,7 @@ public import KeelsonKubernetesAuthentication
 internal import KeelsonKubernetesCaches
 public import KeelsonKubernetesMetrics
 public import KeelsonKubernetesRuntime
+internal import KeelsonKubernetesWebhooks
 internal import KeelsonMVCC
 public import KeelsonMember
 public import KeelsonPrimitives
@@ -59,6 +60,16 @@ public struct KubernetesAPI: HTTPHandler {
     return context.kinds.cache.last.table.types.map {
       ($0.qualifiedName, usage[StorageGroup(prefix: $0.prefix())].keys)
     }
+  }
+
+  /// The bytes in each cache of lists and watches.
+  package var cacheSizes: [(name: ByteString, bytes: Int)] {
+    let reads = context.reads
+    return [
+      ("watch_events", reads.events.byteCount),
+      ("selector_indexes", reads.selectorIndexes.byteCount),
+      ("converted_objects", reads.convertedRecords.byteCount),
+    ]
   }
 
   public func handle(_ request: HTTPRequest, responder: HTTPResponder) {

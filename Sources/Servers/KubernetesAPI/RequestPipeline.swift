@@ -12,6 +12,7 @@ internal import KeelsonKubernetesRuntime
 internal import KeelsonMVCC
 internal import KeelsonManifests
 internal import KeelsonMember
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonRequests
 internal import KeelsonSerialization
@@ -37,6 +38,7 @@ struct RequestPipeline: Sendable {
     case authorize
     case negotiate
     case offloadLargeBody
+    case reserveMemory
     case decode
     case admit
     case execute
@@ -120,6 +122,7 @@ struct RequestPipeline: Sendable {
     case .authorize: try authorize()
     case .negotiate: try negotiate()
     case .offloadLargeBody: offloadLargeBody()
+    case .reserveMemory: try reserveMemory()
     case .decode: try decode()
     case .admit: write?.admit() ?? .proceed
     case .execute: try execute()
@@ -291,6 +294,23 @@ struct RequestPipeline: Sendable {
     return .suspend { call, resume in call.onReaderThread(resume) }
   }
 
+  /// Suspends a write with a large body or object until there is memory for it.
+  private func reserveMemory() throws(APIError) -> StageOutcome {
+    guard case .resource(let verb, let path) = route, verb != .get, verb != .list, verb != .watch,
+      path.resource.type == nil || !call.isNodeProxy(path)
+    else { return .proceed }
+    let bytes = try call.memoryNeeded(to: verb, path)
+    if bytes == 0 { return .proceed }
+
+    return .suspend { call, resume in
+      let isLong = call.request.body.count > SizeThreshold.inlineWrite
+      let isReserved = call.reserveMemory(bytes, for: .write) {
+        if isLong { call.onReaderThread(resume) } else { resume() }
+      }
+      if isReserved { resume() }
+    }
+  }
+
   /// Decodes the options and the body of a write of one stored object.
   private mutating func decode() throws(APIError) -> StageOutcome {
     guard case .resource(let verb, let path) = route,
@@ -407,7 +427,10 @@ struct RequestPipeline: Sendable {
     guard let body = response.body else {
       return call.responder.begin(status: status, headers: headers)
     }
-    call.responder.perform { call.responder.respond(status: status, headers: headers, body: body) }
+    call.responder.perform {
+      call.responder.respond(status: status, headers: headers, body: body)
+      call.memory?.settle(at: 0)
+    }
   }
 
   /// Records the response in the audit log and the metrics, before the client can see it.

@@ -1,6 +1,7 @@
 internal import DequeModule
 package import KeelsonAPIMachinery
 package import KeelsonEncoding
+internal import KeelsonLinuxEnvironment
 package import KeelsonPrimitives
 package import KeelsonSerialization
 internal import Synchronization
@@ -28,13 +29,15 @@ package final class EncodedEventCache: Sendable {
 
   /// The maximum number of cached events. Few are needed, because watches deliver an event at about the same time.
   private static let changesMax = 256
-  private static let bytesMax = 16 * 1024 * 1024
+  private static let bytesMax = min(16 << 20, ResourceLimits.present.budgetBytes / 32)
 
   private let state = Mutex(State())
   /// Whether the records of recent events match selectors.
   package let matches = ResultCache<Bool>(countMax: 4_096)
 
   package init() {}
+
+  package var byteCount: Int { state.withLock { $0.byteCount } }
 
   /// Returns an event in the format of `writer`.
   /// - Parameter isFirst: whether this is the first event of its watch.

@@ -61,6 +61,8 @@ package final class SelectorIndexes: Sendable {
     )
   }
 
+  package var byteCount: Int { state.withLock { $0.byteCount } }
+
   /// Finds the objects below a prefix that may match a selector at a revision. Does not block on I/O.
   /// - Parameter isClusterWide: whether the prefix is that of a whole resource.
   /// - Parameter maximum: the number of candidates beyond which a scan is preferred.

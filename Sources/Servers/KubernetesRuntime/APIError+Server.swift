@@ -2,6 +2,7 @@ package import KeelsonAPIMachinery
 internal import KeelsonEncoding
 package import KeelsonMVCC
 package import KeelsonMember
+package import KeelsonMemory
 package import KeelsonPrimitives
 package import KeelsonReplicaCore
 
@@ -91,7 +92,16 @@ extension APIError {
   package init(reading error: StoreError, isContinuation: Bool = false) {
     switch error {
     case .compacted: self = isContinuation ? .expiredContinue : .expiredList
+    case .noMemory: self.init(MemoryShortage.busy)
     default: self = .unavailable("the store cannot be read: \(error)")
     }
+  }
+
+  package init(_ shortage: MemoryShortage) {
+    let message = ByteString(shortage.description)
+    self =
+      shortage == .busy
+      ? .retryable(429, "TooManyRequests", message)
+      : APIError(413, "RequestEntityTooLarge", message)
   }
 }

@@ -15,8 +15,11 @@ package enum ChunkLimits {
   package static let sliceTime = Duration.milliseconds(20)
   /// The delay before a retry if the reader queue is full.
   package static let retrySeconds = 0.1
-  /// The maximum number of bytes that one response, and all responses together, may buffer during webhook conversion.
-  /// Beyond it, streaming starts.
+  /// The maximum number of bytes that a response may buffer during webhook conversion. Beyond it, or if memory is
+  /// short, streaming starts.
   package static let bufferedBytes = 32 * 1024 * 1024
-  package static let totalBufferedBytes = 128 * 1024 * 1024
+  /// The memory of a streamed response besides its chunk: a batch of records, and the state of its compression.
+  package static let streamBytes = 768 * 1024
+  /// What a streamed response reserves until it has seen its objects, which is enough for the largest.
+  package static let firstReservationBytes = 4 * 1024 * 1024
 }

@@ -22,8 +22,8 @@ public enum KubernetesLimits {
   public static let waitingQuotaChanges = 4_096
   /// The maximum number of writes of one object waiting to retry after conflicts. More get 429.
   public static let waitingObjectChanges = 4_096
-  /// The maximum size of the atomic applies that wait or run, and twice that of one user's. More get 429.
-  public static let queuedApplyBytes = 128 * 1024 * 1024
+  /// The maximum number of atomic applies and recoveries that wait or run, and twice that of one user's. More get 429.
+  public static let queuedApplies = 64
   /// How long an atomic apply may wait and plan. It then gets 504, and nothing is written.
   public static let applySeconds: Int64 = 240
   /// The maximum number of held volumes that `status` lists. It counts the others.
@@ -34,7 +34,8 @@ public enum KubernetesLimits {
   public static let volumeHoldLeaseSeconds: Int64 = 600
   /// The maximum number of objects in one page of a paginated list. The rest follows in further pages.
   public static let listPageObjects: Int64 = 10_000
-  /// The maximum stored size of the objects in one page. The rest follows in further pages.
+  /// The maximum stored size of the objects in one page, reduced when memory is short. The rest follows in further
+  /// pages.
   public static let listPageBytes = 32 * 1024 * 1024
   /// The maximum number of selector indexes. Further selectors scan, except field selectors across
   /// all namespaces.
@@ -52,9 +53,7 @@ public enum KubernetesLimits {
   public static let webhookCalls = 1_024
   /// The maximum number of calls in flight to one webhook, so that a slow one leaves room for others. More get 429.
   public static let callsOfOneWebhook = 256
-  /// The maximum total size of all webhook requests and responses in memory. Beyond it, requests get 429.
-  public static let webhookBytes = 128 * 1024 * 1024
-  /// The size of the cached results of conversion webhooks. At the limit, the oldest are dropped.
+  /// The size of the cached results of conversion webhooks, reduced on low-memory hosts. At the limit, the oldest are dropped.
   public static let convertedObjectBytes = 64 * 1024 * 1024
   /// How long the cached result of a conversion is used, so that a corrected webhook takes effect.
   public static let convertedObjectSeconds = 300

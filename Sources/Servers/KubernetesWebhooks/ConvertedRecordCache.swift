@@ -1,6 +1,7 @@
 internal import DequeModule
 internal import KeelsonAPIMachinery
 internal import KeelsonKubernetesRuntime
+internal import KeelsonLinuxEnvironment
 package import KeelsonMVCC
 internal import KeelsonPrimitives
 internal import Synchronization
@@ -57,9 +58,11 @@ package final class ConvertedRecordCache: Sendable {
     bytesMax: Int = KubernetesLimits.convertedObjectBytes,
     lifetime: Duration = .seconds(KubernetesLimits.convertedObjectSeconds)
   ) {
-    self.bytesMax = bytesMax
+    self.bytesMax = min(bytesMax, ResourceLimits.present.budgetBytes / 16)
     self.lifetime = lifetime
   }
+
+  package var byteCount: Int { state.withLock { $0.byteCount } }
 
   /// Converts records. May block on disk I/O.
   /// - Parameter completion: called once, on any thread. After `tooManyRequests`, the caller should retry.

@@ -7,6 +7,7 @@ package import KeelsonKubernetesRuntime
 internal import KeelsonLinuxEnvironment
 internal import KeelsonMVCC
 package import KeelsonMember
+package import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonRequests
 internal import KeelsonSerialization
@@ -37,7 +38,8 @@ package final class WebhookClient: Sendable {
   private let metrics: WebhookMetrics
   private let readers: ReaderPool
   private let credentials: AdmissionCredentials
-  private let memory = ByteBudget(limit: KubernetesLimits.webhookBytes)
+  private let memory: MemoryBudget
+  private let use: MemoryUse
   private let connections = HTTP1ConnectionPool(
     countMax: KubernetesLimits.idleWebhookConnections,
     idleSeconds: Double(KubernetesLimits.idleWebhookSeconds))
@@ -45,17 +47,19 @@ package final class WebhookClient: Sendable {
   private let state = Mutex(State())
 
   package init(
-    _ store: DecryptingStore, _ metrics: WebhookMetrics, _ readers: ReaderPool,
+    _ store: DecryptingStore, _ metrics: WebhookMetrics, _ member: Member, for use: MemoryUse,
     credentials: AdmissionCredentials = AdmissionCredentials()
   ) {
     self.credentials = credentials
     self.store = store
     self.metrics = metrics
-    self.readers = readers
+    self.use = use
+    readers = member.readers
+    memory = member.memory
   }
 
   /// Returns the memory reservation for all webhook calls of one request.
-  func share() -> ByteBudget.Share { ByteBudget.Share(of: memory) }
+  func share() -> MemoryReservation { MemoryReservation(for: use, in: memory) }
 
   /// Calls admission webhooks concurrently. May block on disk I/O.
   /// - Parameter seconds: the time that remains for the request.
@@ -63,7 +67,7 @@ package final class WebhookClient: Sendable {
   /// - Parameter completion: called once, on any thread, with the replies in the order of `calls`.
   /// - Throws: 429 if a concurrency or memory limit is reached.
   func invoke(
-    _ calls: [WebhookCall], seconds: Double, holding share: ByteBudget.Share,
+    _ calls: [WebhookCall], seconds: Double, holding share: MemoryReservation,
     completion: @escaping @Sendable (Result<[WebhookReply], APIError>) -> Void
   ) throws(APIError) {
     try send(calls, seconds: seconds, holding: share, completion: completion) { [metrics] in
@@ -75,7 +79,7 @@ package final class WebhookClient: Sendable {
 
   /// Calls a conversion webhook. Throws 429 if a concurrency or memory limit is reached. May block on disk I/O.
   func invoke(
-    _ call: ConversionCall, seconds: Double, holding share: ByteBudget.Share,
+    _ call: ConversionCall, seconds: Double, holding share: MemoryReservation,
     completion: @escaping @Sendable (Result<ConversionReply, APIError>) -> Void
   ) throws(APIError) {
     let takeReplies: @Sendable (Result<[ConversionReply], APIError>) -> Void = { replies in
@@ -90,12 +94,12 @@ package final class WebhookClient: Sendable {
 
   /// Sends webhook requests. `read` decodes a call's response, given the call's duration in seconds.
   private func send<Call: WebhookRequest, Reply: Sendable>(
-    _ calls: [Call], seconds: Double, holding share: ByteBudget.Share,
+    _ calls: [Call], seconds: Double, holding share: MemoryReservation,
     completion: @escaping @Sendable (Result<[Reply], APIError>) -> Void,
     read: @escaping @Sendable (Call, WebhookResponse, Double) -> Reply
   ) throws(APIError) {
     let bodies = calls.map(\.body)
-    guard share.take(bodies.reduce(0) { $0 + $1.count }), begin(calls) else {
+    guard share.grow(by: bodies.reduce(0) { $0 + $1.count }), begin(calls) else {
       throw .tooManyRequests
     }
     let replies = PendingReplies<Reply>(calls.count) {
@@ -145,7 +149,7 @@ package final class WebhookClient: Sendable {
   // MARK: One call
 
   private func invoke(
-    _ call: some WebhookRequest, _ body: Bytes, seconds: Double, _ share: ByteBudget.Share,
+    _ call: some WebhookRequest, _ body: Bytes, seconds: Double, _ share: MemoryReservation,
     completion: @escaping @Sendable (WebhookResponse) -> Void
   ) {
     let address = call.address
@@ -170,7 +174,7 @@ package final class WebhookClient: Sendable {
     ]
     if let token = user?.token { request.headers.append("authorization", "Bearer " + token) }
     request.body = body
-    request.room = { share.take($0) }
+    request.room = { share.grow(by: $0) }
     request.send(
       to: endpoint, trusting: trust, seconds: seconds, limit: ObjectLimits.webhookResponseBytes,
       over: connections

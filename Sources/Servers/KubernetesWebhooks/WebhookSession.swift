@@ -1,11 +1,12 @@
 package import KeelsonAPIMachinery
 internal import KeelsonKubernetesRuntime
+internal import KeelsonMemory
 package import KeelsonRegistry
 
 /// The webhook calls of one write, which share a deadline and a memory reservation.
 package struct WebhookSession: Sendable {
   private let client: WebhookClient
-  private let memory: ByteBudget.Share
+  private let memory: MemoryReservation
   private let deadline: ContinuousClock.Instant
 
   /// - Parameter timeout: the client's own limit for the request.

@@ -43,6 +43,7 @@ public final class RocksEngine: Engine {
     public var flushSeconds = 0.0
     public var batches = 0
     public var memtableBytes: Int64 = 0
+    public var blockCacheBytes: Int64 = 0
     public var level0Files = 0
     /// RocksDB's estimate of the bytes that compaction still has to rewrite.
     public var pendingCompactionBytes: Int64 = 0
@@ -209,6 +210,7 @@ public final class RocksEngine: Engine {
     var statistics = counters.withLock { $0 }
     try? unsafe handle.use { (database, _) throws(EngineError) in
       statistics.memtableBytes = unsafe database.sum("rocksdb.cur-size-all-mem-tables")
+      statistics.blockCacheBytes = unsafe database.number("rocksdb.block-cache-usage")
       statistics.level0Files = Int(unsafe database.sum("rocksdb.num-files-at-level0"))
       statistics.pendingCompactionBytes = unsafe database.sum(
         "rocksdb.estimate-pending-compaction-bytes")

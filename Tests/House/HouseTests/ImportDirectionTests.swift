@@ -71,7 +71,7 @@ struct ImportDirectionTests {
   static let core =
     [
       "Primitives", "Descriptors", "Environment", "LinuxEnvironment", "Raft", "WriteAheadLog",
-      "Engine", "MVCC",
+      "Engine", "MVCC", "Memory",
       "Access", "Certificates", "Identity", "ReplicaCore", "Storage", "Simulation", "ClientHistory",
       "Member",
       "Telemetry", "SnapshotFile", "Jobs", "HTTPTransport", "HTTPServer", "PeerTransport",

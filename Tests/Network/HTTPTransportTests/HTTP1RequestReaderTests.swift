@@ -1,3 +1,4 @@
+import KeelsonMemory
 import KeelsonPrimitives
 import KeelsonTestSupport
 import NIOCore
@@ -29,7 +30,7 @@ struct HTTP1RequestReaderTests {
     let acceptor = try ConnectionAcceptor(
       configuration: configuration,
       mailboxes: [ObjectIdentifier(loop): EventLoopMailbox(eventLoop: loop)],
-      registry: ConnectionRegistry(), budget: ResponseBudget(limit: .max))
+      registry: ConnectionRegistry(), budget: MemoryBudget(capacity: .max))
     try acceptor.accept(channel).wait()
     try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
     for piece in pieces { _ = try? channel.writeInbound(ByteBuffer(string: piece)) }

@@ -1,4 +1,5 @@
 import Foundation
+import KeelsonMemory
 import KeelsonPrimitives
 import KeelsonTestSupport
 import NIOCore
@@ -162,7 +163,7 @@ struct HTTP1ResponseTests {
     let acceptor = try ConnectionAcceptor(
       configuration: configuration,
       mailboxes: [ObjectIdentifier(loop): EventLoopMailbox(eventLoop: loop)],
-      registry: ConnectionRegistry(), budget: ResponseBudget(limit: .max))
+      registry: ConnectionRegistry(), budget: MemoryBudget(capacity: .max))
     try acceptor.accept(channel).wait()
     try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
     return channel

@@ -1,3 +1,4 @@
+import KeelsonMemory
 import KeelsonPrimitives
 import KeelsonTestSupport
 import NIOCore
@@ -60,7 +61,7 @@ struct ReadTimeSliceTests {
     let acceptor = try ConnectionAcceptor(
       configuration: configuration,
       mailboxes: [ObjectIdentifier(loop): EventLoopMailbox(eventLoop: loop)],
-      registry: ConnectionRegistry(), budget: ResponseBudget(limit: .max))
+      registry: ConnectionRegistry(), budget: MemoryBudget(capacity: .max))
     let channel = EmbeddedChannel(loop: loop)
     try acceptor.accept(channel).wait()
     try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()

@@ -1,4 +1,5 @@
 import Foundation
+import KeelsonMemory
 import KeelsonPrimitives
 import KeelsonTestSupport
 import NIOCore
@@ -66,14 +67,8 @@ struct RequestBudgetTests {
 
   @Test("wait for budget, in order")
   func order() throws {
-    let metrics = TransportMetrics()
-    let budget = RequestBudget(limit: 10_000_000, metrics: metrics)
-    func counts() -> [Int] {
-      [
-        metrics.waitingRequests.load(ordering: .relaxed),
-        metrics.delayedRequests.load(ordering: .relaxed),
-      ]
-    }
+    let budget = RequestBudget(limit: 10_000_000)
+    func counts() -> [Int] { [budget.memory.statistics.waiting, budget.memory.statistics.delayed] }
     let told = Mutex<[Int]>([])
     let first = try #require(budget.reserve(for: 9_000_000) {})
     var others = (0..<3).compactMap { number in
@@ -115,7 +110,7 @@ struct RequestBudgetTests {
       budget.reserve(for: 1, from: connection) { told.withLock { $0.append(number) } }
     }
     var first = budget.reserve(for: 1_000_000) {}
-    let busy = ObjectIdentifier(budget)
+    let busy = ObjectIdentifier(budget.memory)
     let half = 1_000_000 / budget.windowBytes / 2
     var requests = (0..<half).map { sendRequest($0, from: busy) }
     #expect(sendRequest(-1, from: busy) == nil)
@@ -138,7 +133,7 @@ struct RequestBudgetTests {
         told.withLock { $0.append(number) }
       }
     }
-    let busy = ObjectIdentifier(budget)
+    let busy = ObjectIdentifier(budget.memory)
     sendRequest(0)
     sendRequest(1, from: busy)
     sendRequest(2, from: busy)
@@ -152,8 +147,8 @@ struct RequestBudgetTests {
 
   @Test("do not wait for unstreamed responses, which are rejected if there are too many")
   func responses() {
-    let budget = RequestBudget(limit: 1_000_000, responseLimit: 9_000_000)
-    #expect(budget.takeForResponse(3_000_001) == nil)
+    let budget = RequestBudget(limit: 1_400_000)
+    #expect(budget.takeForResponse(3_100_000) == nil)
     var response = budget.takeForResponse(2_000_000)
     #expect(response != nil && budget.takeForResponse(2_000_000) == nil)
     // The client may be slow to read the response.
@@ -233,7 +228,7 @@ struct RequestBudgetTests {
     let budget = RequestBudget(limit: 100_000)
     let client = RawClient(Self.configuration, requests: budget)
     client.send(Self.request(1, "/late", bytes: 20_000, isCall: false))
-    #expect(budget.heldBytes == ProtocolLimits.requestBytes)
+    #expect(budget.heldBytes > 100_000)
     let other = RawClient(Self.configuration, requests: budget)
     other.send(Self.request(1, bytes: 60_000) + Self.end(1))
     #expect(!Self.hasResponded(other, 1))
@@ -262,7 +257,9 @@ struct RequestBudgetTests {
   private static func crowded(
     _ configuration: ServerConfiguration, _ budget: RequestBudget
   ) -> RawClient {
-    RawClient(configuration, responses: ResponseBudget(limit: -1), requests: budget)
+    let responses = MemoryBudget(unsentBytesMax: 0)
+    responses.addUnsent(1)
+    return RawClient(configuration, responses: responses, requests: budget)
   }
 
   /// Makes a client leave so many responses unread that the server stops reading its requests.
@@ -352,6 +349,31 @@ struct RequestBudgetTests {
     #expect(client.server.openStreams == 0 && client.server.assembledBytes == 0)
   }
 
+  @Test("are rejected when they have waited in vain")
+  func timeout() async throws {
+    let memory = MemoryBudget(capacity: 800_000, waitMilliseconds: 1)
+    let other = memory.hold(100_000, for: .body)
+    let server = HTTPServer(memory: memory)
+    let address = try await server.bind(
+      to: .tcp(host: "127.0.0.1", port: 0), configuration: Self.configuration)
+    guard case .tcp(_, let port) = address else { fatalError("\(address) has no port") }
+    let body = Bytes(repeating: 7, count: 60_000)
+
+    let plain = try RawSocket(port: port)
+    plain.write("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 60000\r\n\r\n")
+    plain.write(String(decoding: body, as: UTF8.self))
+    #expect(plain.readText(until: "later\n")?.hasPrefix("HTTP/1.1 429 ") == true)
+
+    let connection = try await ClientConnection.connect(to: address, configuration: .patient)
+    await #expect(throws: RequestBudget.refusal) {
+      try await connection.unary("/test.Echo/Unary", message: body)
+    }
+    _ = consume other
+    #expect(try await connection.unary("/test.Echo/Unary", message: body).isEmpty == false)
+    await connection.close()
+    await server.shutdown()
+  }
+
   @Test("that stall are rejected while others wait")
   func stalled() {
     let budget = RequestBudget(limit: 100_000)
@@ -392,7 +414,7 @@ struct RequestBudgetTests {
   func patience() async throws {
     var configuration = Self.configuration
     configuration.httpIdleSeconds = 6
-    let server = HTTPServer(requestBytes: 100_000)
+    let server = HTTPServer(memory: RequestBudget(limit: 100_000).memory)
     let address = try await server.bind(
       to: .tcp(host: "127.0.0.1", port: 0), configuration: configuration)
     guard case .tcp(_, let port) = address else { fatalError("\(address) has no port") }
@@ -432,7 +454,8 @@ struct RequestBudgetTests {
     let metrics = TransportMetrics()
     var configuration = Self.configuration
     configuration.metrics = metrics
-    let server = HTTPServer(requestBytes: 400_000, metrics: metrics)
+    let memory = RequestBudget(limit: 400_000).memory
+    let server = HTTPServer(memory: memory)
     let address = try await server.bind(
       to: .tcp(host: "127.0.0.1", port: 0), configuration: configuration)
     guard case .tcp(_, let port) = address else { fatalError("\(address) has no port") }
@@ -455,7 +478,7 @@ struct RequestBudgetTests {
       #expect(client.readText(until: ">")?.hasSuffix("<\(count)>") == true)
     }
     // The short request did not wait.
-    let delayed = metrics.delayedRequests.load(ordering: .relaxed)
+    let delayed = memory.statistics.delayed
     #expect((1...waiting.count).contains(delayed))
     let refusal = idle.readText(until: "later\n") ?? ""
     #expect(refusal.hasPrefix("HTTP/1.1 429 ") && refusal.contains("retry-after: 1\r\n"))

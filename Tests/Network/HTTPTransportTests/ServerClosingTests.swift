@@ -1,3 +1,4 @@
+import KeelsonMemory
 import KeelsonPrimitives
 import KeelsonTestSupport
 import NIOCore
@@ -17,7 +18,7 @@ struct ServerClosingTests {
     let acceptor = try ConnectionAcceptor(
       configuration: ServerConfiguration(),
       mailboxes: [ObjectIdentifier(loop): EventLoopMailbox(eventLoop: loop)], registry: registry,
-      budget: ResponseBudget(limit: .max))
+      budget: MemoryBudget(capacity: .max))
     let beginnings = ["", "GET / HTTP/1.1\r\n\r\n", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"]
     let channels = try (0..<100).map { number in
       let channel = EmbeddedChannel(loop: loop)
@@ -50,7 +51,7 @@ struct ServerClosingTests {
     let mailbox = EventLoopMailbox(eventLoop: loop)
     let acceptor = try ConnectionAcceptor(
       configuration: ServerConfiguration(), mailboxes: [ObjectIdentifier(loop): mailbox],
-      registry: registry, budget: ResponseBudget(limit: .max))
+      registry: registry, budget: MemoryBudget(capacity: .max))
     registry.shutdown()
     let channel = EmbeddedChannel(loop: loop)
     let peer = PeerIdentity(remoteAddress: "test")

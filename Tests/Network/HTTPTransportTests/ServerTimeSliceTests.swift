@@ -1,3 +1,4 @@
+import KeelsonMemory
 import KeelsonPrimitives
 import NIOCore
 import NIOEmbedded
@@ -29,7 +30,7 @@ struct ServerTimeSliceTests {
       configuration.calls = EchoServer.router()
       let acceptor = try ConnectionAcceptor(
         configuration: configuration, mailboxes: [:], registry: ConnectionRegistry(),
-        budget: ResponseBudget(limit: .max))
+        budget: MemoryBudget(capacity: .max))
       let handler = HTTP2ServerHandler(
         channel: channel, acceptor: acceptor, peer: PeerIdentity(remoteAddress: "test"),
         mailbox: mailbox, log: ConnectionLog(channel, acceptor))

@@ -1,3 +1,4 @@
+import KeelsonMemory
 import KeelsonPrimitives
 import NIOCore
 
@@ -83,7 +84,7 @@ final class RawClient {
 
   init(
     _ configuration: ServerConfiguration, sendsPreface: Bool = true,
-    responses: ResponseBudget = ResponseBudget(limit: .max),
+    responses: MemoryBudget = MemoryBudget(capacity: .max),
     requests: RequestBudget = RequestBudget(limit: .max)
   ) {
     let clock = clock

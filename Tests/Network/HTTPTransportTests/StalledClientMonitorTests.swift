@@ -1,3 +1,4 @@
+import KeelsonMemory
 import KeelsonPrimitives
 import KeelsonTestSupport
 import NIOCore
@@ -51,7 +52,7 @@ struct StalledClientMonitorTests {
 
   @Test("are abandoned if the client reads nothing and the server buffers too much")
   func stalled() async throws {
-    let server = HTTPServer(heldBytes: 1_000_000)
+    let server = HTTPServer(memory: MemoryBudget(unsentBytesMax: 1_000_000))
     let metrics = TransportMetrics()
     let client = try await Self.start(server) { $0.metrics = metrics }
     client.write("GET / HTTP/1.1\r\nHost: a\r\n\r\n")
@@ -69,7 +70,7 @@ struct StalledClientMonitorTests {
     let channel = EmbeddedChannel(loop: loop)
     try channel.connect(to: SocketAddress(unixDomainSocketPath: "/client")).wait()
     var isOver = false
-    let monitor = StalledClientMonitor(channel, budget: ResponseBudget(limit: budget)) {
+    let monitor = StalledClientMonitor(channel, budget: MemoryBudget(unsentBytesMax: budget)) {
       isOver = true
     }
     monitor.note(sent: 0, waiting: 10_000_000)

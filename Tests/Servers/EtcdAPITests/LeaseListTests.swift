@@ -2,6 +2,7 @@ import Foundation
 import KeelsonEtcdProtocol
 import KeelsonHTTPTransport
 import KeelsonMVCC
+import KeelsonMemory
 import KeelsonPrimitives
 import KeelsonReplicaCore
 import SwiftProtobuf
@@ -97,10 +98,10 @@ struct LeaseListTests {
 
   @Test("share a total memory limit")
   func memory() {
-    let memory = LeaseResponseBudget(limit: 1_000_000)
+    let memory = MemoryBudget(capacity: 1_000_000)
     func fill() -> (LeaseListResponse, isWhole: Bool) {
       let reply = LeaseListResponse(memory)
-      for _ in 0..<6_000 {
+      for _ in 0..<16_000 {
         if !reply.append({ $0.appendBytesField(5, Bytes(repeating: 1, count: 98)) }) {
           return (reply, false)
         }
@@ -109,7 +110,7 @@ struct LeaseListTests {
     }
     do {
       let first = fill()
-      #expect(first.isWhole && first.0.count == 600_000)
+      #expect(first.isWhole && first.0.count == 1_600_000)
       #expect(!fill().isWhole)
     }
     #expect(fill().isWhole)

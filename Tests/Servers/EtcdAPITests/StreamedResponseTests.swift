@@ -1,3 +1,4 @@
+import KeelsonMemory
 import KeelsonPrimitives
 import KeelsonTestSupport
 import Synchronization
@@ -105,7 +106,7 @@ struct StreamedResponseTests {
     func make() -> StreamedResponse {
       var n = SplitMix64(seed: 1)
       var result = range(&n)
-      result.memory = MemoryShare(of: ResponseMemory(limit: .max))
+      result.memory = MemoryShare(of: MemoryBudget(capacity: .max))
       memory = result.memory
       let inner = TransactionResult(succeeded: true, steps: [.range(result)], revision: .zero)
       let outer = TransactionResult(succeeded: true, steps: [.transaction(inner)], revision: .zero)

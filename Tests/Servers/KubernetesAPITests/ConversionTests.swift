@@ -1,5 +1,6 @@
 import KeelsonAPIMachinery
 import KeelsonKubernetesCaches
+import KeelsonMemory
 import KeelsonRequests
 import Foundation
 import KeelsonMVCC
@@ -298,11 +299,10 @@ struct ConversionTests {
     }
   }
 
-  @Test("use a separate budget for reads, so that writes can still call a webhook")
+  @Test("of reads cannot take the memory with which writes call a webhook")
   func bounds() async throws {
     let (server, webhook) = try await Self.start(cups: 1)
-    let hog = server.api.context.reads.webhooks.share()
-    #expect(hog.take(KubernetesLimits.webhookBytes))
+    let hog = server.member.memory.hold(2 * server.member.memory.capacity, for: .response)
     #expect(try await server.sendRequest("GET", Self.old + "/c0").status == 429)
     let created = try await server.sendRequest(
       "POST", Self.old, #"{"metadata":{"name":"c"},"spec":{"size":"3 ml"}}"#)

@@ -1,5 +1,6 @@
 import KeelsonMVCC
 import KeelsonMember
+import KeelsonMemory
 import KeelsonPrimitives
 import KeelsonProcessHarness
 import KeelsonTelemetry
@@ -82,7 +83,7 @@ struct WebhookClientTests {
     let server = try await TestServer()
     let call = try await Self.call(server)
     let metrics = WebhookMetrics()
-    let client = WebhookClient(server.api.store, metrics, server.api.context.readers)
+    let client = WebhookClient(server.api.store, metrics, server.member, for: .write)
     let tooMany = Array(repeating: call, count: KubernetesLimits.callsOfOneWebhook + 1)
     #expect(throws: APIError.tooManyRequests) {
       try client.invoke(tooMany, seconds: 30, holding: client.share()) { _ in }
@@ -109,7 +110,7 @@ struct WebhookClientTests {
   }
 
   private static func invoke(
-    _ client: WebhookClient, _ calls: [WebhookCall], _ share: ByteBudget.Share
+    _ client: WebhookClient, _ calls: [WebhookCall], _ share: MemoryReservation
   ) async throws -> [WebhookReply] {
     try await withCheckedThrowingContinuation { continuation in
       do {
@@ -118,22 +119,5 @@ struct WebhookClientTests {
         }
       } catch { continuation.resume(throwing: error) }
     }
-  }
-
-  @Test("share a byte budget, which a sole holder may exceed")
-  func bytes() {
-    let budget = ByteBudget(limit: 10)
-    var first: ByteBudget.Share? = ByteBudget.Share(of: budget)
-    let second = ByteBudget.Share(of: budget)
-    #expect(first?.take(12) == true)
-    #expect(first?.take(3) == true)
-    #expect(!second.take(1) && second.isRefused && first?.isRefused == false)
-    #expect(budget.count == 15)
-    first = nil
-    #expect(budget.count == 0)
-    #expect(second.take(4))
-    let third = ByteBudget.Share(of: budget)
-    #expect(third.take(6) && !second.take(1))
-    #expect(budget.count == 10)
   }
 }

@@ -59,7 +59,7 @@ import Testing
   @Test("fail beyond the memory limit, which a released read frees")
   func memory() throws {
     var configuration = StoreConfiguration()
-    configuration.responseMemoryBytes = 1_500
+    configuration.engineReadBytes = 1_500
     let step = try SteppedStore(configuration)
     let (key, value) = (bytes("k"), String(repeating: "x", count: 1_000))
     for _ in 0..<2 {

@@ -1,5 +1,6 @@
 import Foundation
 import KeelsonEngine
+import KeelsonMemory
 import Synchronization
 import Testing
 
@@ -206,7 +207,8 @@ struct ValuesOnDiskTests {
   func responseMemory() throws {
     // The store has no memory for values, so responses cannot share them.
     let cold = try ColdStore(keys: 300, valueBytes: 100_000) {
-      ($0.memoryBytes, $0.responseMemoryBytes) = (0, 5_000_000)
+      $0.memoryBytes = 0
+      $0.requestMemory = Self.budget(forResponses: 5_000_000)
     }
     let all = SteppedStore.range("key/", end: "key0")
     var part = all
@@ -227,17 +229,11 @@ struct ValuesOnDiskTests {
     #expect(responses.allSatisfy { $0.records.count == 30 })
     responses.removeAll()
     #expect(try cold.store.read(twice)?.steps.count == 2)
-    // A single response may take twice as much, and others then have to wait for it.
-    part.limit = 90
-    responses = [try cold.store.range(part)]
-    part.limit = 30
-    #expect(throws: StoreError.noMemory) { try cold.store.range(part) }
-    #expect(responses.first?.records.count == 90)
   }
 
   @Test("are not read for a write if that would exceed the response memory limit")
   func memoryOfWrites() throws {
-    let cold = try ColdStore(keys: 100, valueBytes: 100_000) { $0.responseMemoryBytes = 5_000_000 }
+    let cold = try ColdStore(keys: 100, valueBytes: 100_000) { $0.engineReadBytes = 5_000_000 }
     var deletion = DeleteRangeOperation(KeyRange(bytes("key/"), end: bytes("key0")))
     #expect(cold.store.hasMemory(for: .deleteRange(deletion)) == true)
     deletion.returnsPrevious = true
@@ -261,7 +257,7 @@ struct ValuesOnDiskTests {
   @Test("are counted for a write for at most one slice if the caller must not block")
   func quickMemory() throws {
     let cold = try ColdStore(keys: 40) {
-      ($0.responseMemoryBytes, $0.rangeSliceRecords) = (30_000, 10)
+      ($0.engineReadBytes, $0.rangeSliceRecords) = (30_000, 10)
     }
     func fits(mayTakeLong: Bool = false, _ change: (inout RangeOperation) -> Void) -> Bool? {
       var range = RangeOperation(KeyRange(bytes("key/"), end: bytes("key0")))
@@ -277,7 +273,9 @@ struct ValuesOnDiskTests {
 
   @Test("use no response memory if responses omit them, or share them with the store")
   func sharedMemory() throws {
-    let cold = try ColdStore(keys: 300, valueBytes: 100_000) { $0.responseMemoryBytes = 14_000_000 }
+    let cold = try ColdStore(keys: 300, valueBytes: 100_000) {
+      $0.requestMemory = Self.budget(forResponses: 28_000_000)
+    }
     for number in 1...300 {
       _ = try cold.apply(.put(SteppedStore.put(ColdStore.key(number), "new"))).get()
     }
@@ -293,9 +291,13 @@ struct ValuesOnDiskTests {
     let revisions = try cold.store.range(old).records.map(\.revision.main.rawValue)
     #expect(revisions == Array((2...301).reversed()))
     let shared = try ColdStore(keys: 300, valueBytes: 100_000) {
-      $0.responseMemoryBytes = 18_000_000
+      $0.requestMemory = Self.budget(forResponses: 18_000_000)
     }
     #expect(try shared.store.range(SteppedStore.range("key/", end: "key0")).records.count == 300)
+  }
+
+  private static func budget(forResponses bytes: Int) -> MemoryBudget {
+    MemoryBudget(capacity: bytes / 13 * 16)
   }
 
   private static func budget(_ bytes: Int) throws -> SteppedStore {

@@ -8,7 +8,8 @@ from reference.markdown import origin, prose, table
 
 # The sections, in the order of a request's way through a member.
 TITLES = {
-    "TransportLimits": "Connections", "ProtocolLimits": "Messages of the etcd API", "EtcdLimits": "The etcd API",
+    "TransportLimits": "Connections", "MemoryLimits": "The memory of requests",
+    "ProtocolLimits": "Messages of the etcd API", "EtcdLimits": "The etcd API",
     "IdentityLimits": "Users of the etcd API", "BatchLimits": "Batches", "KubernetesLimits": "The Kubernetes API",
     "ObjectLimits": "Webhooks and audit events", "WorkLimits": "The work of a request", "ExpressionLimits": "CEL expressions",
     "CRDLimits": "CRDs", "ProxyLimits": "Proxied requests", "ApplyLimits": "Atomic applies", "RecoveryLimits": "Undo and recovery",

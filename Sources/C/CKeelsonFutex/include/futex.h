@@ -25,6 +25,10 @@ void keelson_heap_join_at_once(void);
 /// Returns the bytes in fastbins, which are free but not yet coalesced, over all arenas.
 size_t keelson_heap_loose_bytes(void);
 
+/// Reports the bytes that are allocated, and those that the arenas keep free. It visits each free block, and blocks the
+/// allocations of that arena meanwhile. See mallinfo2(3).
+void keelson_heap_usage(size_t *live, size_t *unused);
+
 /// Grows the calling thread's heap by `bytes` of free space, and returns a guard block after it, to be freed once the
 /// space is used. Without the guard, glibc would release the free heap and then grow the previous one page by page.
 void *keelson_heap_reserve(size_t bytes);

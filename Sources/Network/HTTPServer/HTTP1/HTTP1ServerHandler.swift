@@ -198,7 +198,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     let length = request.lengthToExpect(acceptor.configuration.limit(for: request).bytes)
     allowance = acceptor.requests.reserve(for: length) { [weak self] in
       guard let self else { return }
-      self.mailbox.execute { self.budgetGranted() }
+      self.mailbox.execute { self.budgetDecided() }
     }
     if allowance == nil { rejectAsOverloaded() }
     guard awaitsBudget else { return reserveBody() }
@@ -213,12 +213,16 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     body.reserveCapacity(min(length, acceptor.configuration.limit(for: request).bytes))
   }
 
-  private func budgetGranted() {
+  private func budgetDecided() {
     mailbox.assertInEventLoop()
     guard awaitsBudget else { return }
     allowance?.isWaiting = false
-    reserveBody()
-    expectRequest()
+    if allowance?.isGranted == true {
+      reserveBody()
+      expectRequest()
+    } else {
+      rejectAsOverloaded()
+    }
     takePipelined()
     reader?.resume()
   }

@@ -70,7 +70,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     allowance = session.requests.reserve(for: length, from: ObjectIdentifier(session)) {
       [weak self] in
       guard let self else { return }
-      mailbox.execute { self.budgetGranted() }
+      mailbox.execute { self.budgetDecided() }
     }
     if allowance == nil { rejectAsOverloaded() } else if !awaitsBudget { reserveBody(session) }
   }
@@ -82,11 +82,15 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     request.body.reserveCapacity(min(length, limit.bytes))
   }
 
-  private func budgetGranted() {
+  private func budgetDecided() {
     session?.mailbox.assertInEventLoop()
     guard awaitsBudget else { return }
     allowance?.isWaiting = false
-    if let session { reserveBody(session) }
+    if allowance?.isGranted != true {
+      rejectAsOverloaded()
+    } else if let session {
+      reserveBody(session)
+    }
     creditStreamWindow()
     if hasRequest { dispatch() }
     session?.needsFlush()

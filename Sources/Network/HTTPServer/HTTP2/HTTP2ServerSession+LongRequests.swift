@@ -17,7 +17,7 @@ extension HTTP2ServerSession {
     let length = call.input.assembler.length
     let allowance = requests.reserve(for: length, from: ObjectIdentifier(self)) { [weak call] in
       guard let call else { return }
-      mailbox.execute { call.session?.budgetGranted(for: call) }
+      mailbox.execute { call.session?.budgetDecided(for: call) }
     }
     guard let allowance else { return RequestBudget.refusal }
     call.allowance = allowance
@@ -25,11 +25,15 @@ extension HTTP2ServerSession {
     return nil
   }
 
-  /// Resumes a call whose memory reservation has been granted.
-  private func budgetGranted(for call: ServerCall) {
+  /// Resumes a call whose memory reservation has been granted, or rejects one that has waited in vain.
+  private func budgetDecided(for call: ServerCall) {
     guard call.state.awaitsBudget else { return }
     call.state.awaitsBudget = false
     call.allowance?.isWaiting = false
+    if call.allowance?.isGranted == false {
+      refuse(call, RequestBudget.refusal)
+      return needsFlush()
+    }
     deliver(call)
   }
 

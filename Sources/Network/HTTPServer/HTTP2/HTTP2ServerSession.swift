@@ -1,5 +1,6 @@
 internal import CKeelsonNGHTTP2
 internal import KeelsonHTTPTransport
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import NIOCore
 internal import Synchronization
@@ -15,7 +16,7 @@ final class HTTP2ServerSession: HTTP2Session {
   }
 
   let configuration: ServerConfiguration
-  private let budget: ResponseBudget
+  private let budget: MemoryBudget
   let requests: RequestBudget
   let maxMessageBytes: Int
   let context: ConnectionContext
@@ -50,8 +51,8 @@ final class HTTP2ServerSession: HTTP2Session {
 
   init(
     configuration: ServerConfiguration, peer: PeerIdentity, mailbox: EventLoopMailbox,
-    budget: ResponseBudget = ResponseBudget(limit: .max),
-    requests: RequestBudget = RequestBudget(limit: .max),
+    budget: MemoryBudget = MemoryBudget(capacity: .max),
+    requests: RequestBudget = RequestBudget(),
     now: @escaping @Sendable () -> NIODeadline = { NIODeadline.now() }
   ) {
     self.configuration = configuration
@@ -83,7 +84,7 @@ final class HTTP2ServerSession: HTTP2Session {
 
   /// The number of unsent response bytes at which the session stops reading requests.
   private var responseLimit: Int {
-    budget.isExceeded
+    budget.isCrowdedByResponses
       ? TransportLimits.connectionBufferBytes : TransportLimits.connectionResponseBytes
   }
 

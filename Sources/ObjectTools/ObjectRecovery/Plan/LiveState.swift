@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDependencies
 internal import KeelsonDocuments
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 package import KeelsonSerialization
@@ -44,6 +45,9 @@ extension LiveState {
     membersDecrypt: (StoredRecord) -> Bool
   ) async throws {
     self.init()
+    for target in goal.targets {
+      try MemoryLedger.hold(target: target.object.record)
+    }
     try await readRecords(for: goal, in: store)
     await readVersions(for: goal, in: store)
     let undecided = goal.undecided.subtracting(goal.targets.map(\.object.key))

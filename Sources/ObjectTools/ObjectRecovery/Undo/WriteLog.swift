@@ -2,6 +2,7 @@ package import KeelsonAPIMachinery
 internal import KeelsonDependencies
 internal import KeelsonDocuments
 internal import KeelsonKinds
+internal import KeelsonMemory
 package import KeelsonPrimitives
 internal import KeelsonRegistry
 package import KeelsonSerialization
@@ -223,6 +224,7 @@ package struct WriteLog: Sendable {
         "more than \(RecoveryLimits.undoHistoryBytes >> 20) MiB of objects have been written since the start"
           + " of the period; choose a later start, or use recover")
     }
+    try MemoryLedger.hold(version: entry.record)
     lastIndexes[key] = entries.count
     entries.append(entry)
   }

@@ -92,6 +92,13 @@ final class KubernetesServer: Sendable {
       let counts = self?.state.withLock { $0.api }?.objectCounts ?? []
       return counts.map { ([("resource", $0.resource)], Double($0.count)) }
     }
+    registry.collected(
+      "keelson_kube_cache_bytes",
+      help: "Memory of each cache of lists and watches, which fill up to a bound."
+    ) { [weak self] in
+      let sizes = self?.state.withLock { $0.api }?.cacheSizes ?? []
+      return sizes.map { ([("cache", $0.name)], Double($0.bytes)) }
+    }
     if !urls.isEmpty {
       let starting = Problem(.kubernetesUnavailable, .information, "the Kubernetes API is starting")
       health.report([starting], from: .kubernetes)

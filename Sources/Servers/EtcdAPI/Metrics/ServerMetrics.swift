@@ -18,6 +18,7 @@ struct ServerMetrics {
     registerServer(in: registry)
     registerProposals(in: registry)
     registerStore(in: registry)
+    registerMemory(in: registry)
     registerUsage(in: registry)
     registerUpgrade(in: registry)
     registerWatches(in: registry)
@@ -218,14 +219,6 @@ struct ServerMetrics {
       help: "Connections that were closed because the client did not read its"
         + " responses.", isCounter: true
     ) { Double(transport.stalledConnections.load(ordering: .relaxed)) }
-    registry.computed(
-      "keelson_waiting_requests",
-      help: "Requests of more than 16 KiB that wait because too many others are in flight."
-    ) { Double(transport.waitingRequests.load(ordering: .relaxed)) }
-    registry.computed(
-      "keelson_delayed_requests_total",
-      help: "Requests of more than 16 KiB that had to wait for others.", isCounter: true
-    ) { Double(transport.delayedRequests.load(ordering: .relaxed)) }
     registry.collected(
       "grpc_server_started_total", help: "Calls started.", isCounter: true
     ) {

@@ -3,6 +3,7 @@ internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonMVCC
 internal import KeelsonMember
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonReplicaCore
 internal import NIOCore
@@ -113,26 +114,45 @@ struct KVService: Sendable {
   }
 
   @inline(__always)
-  private func proposeRefusingDeferredReads(_ operation: TransactionOperation, _ call: ServerCall) {
-    guard operation.namesRevision else { return propose(operation, call) }
+  private func proposeRefusingDeferredReads(
+    _ operation: TransactionOperation, _ call: ServerCall, holding memory: MemoryReservation? = nil
+  ) {
+    guard operation.namesRevision else { return propose(operation, call, memory) }
     // A follower may not have applied a deferred compaction that another member has acknowledged.
     context.afterReadBarrier(for: call) {
-      propose(operation.refusingReads(below: context.deferredRevision(for: call)), call)
+      propose(operation.refusingReads(below: context.deferredRevision(for: call)), call, memory)
     }
   }
 
+  /// The copies of a batch besides its message: the operations, the command, the log's buffer and the records.
+  private static let batchCopies = 4
+
   private func batch(_ message: Bytes, _ call: ServerCall) {
+    guard message.count > context.configuration.maxRequestBytes else {
+      return batch(message, call, holding: nil)
+    }
+    let (bytes, largest) = (Self.batchCopies * message.count, context.member.memory.largest)
+    guard bytes + message.count <= largest else {
+      return call.finish(.tooLarge(forMemory: largest))
+    }
+    context.withMemory(bytes, for: .write, call) { batch(message, call, holding: $0) }
+  }
+
+  private func batch(_ message: Bytes, _ call: ServerCall, holding memory: MemoryReservation?) {
     let batch: TransactionOperation
     do throws(CallStatus) { batch = try TransactionOperation(batch: message) } catch {
       return call.finish(error)
     }
     if batch.isReadOnly { return read(.transaction(batch), isSerializable: false, call) }
-    proposeRefusingDeferredReads(batch, call)
+    proposeRefusingDeferredReads(batch, call, holding: memory)
   }
 
   @inline(__always)
-  private func propose(_ operation: TransactionOperation, _ call: ServerCall) {
+  private func propose(
+    _ operation: TransactionOperation, _ call: ServerCall, _ memory: MemoryReservation?
+  ) {
     context.propose(.store(.transaction(operation)), for: call) { result in
+      memory?.settle(at: 0)
       guard case .store(.transaction(let transaction)) = result else {
         return call.finish(.mismatched(result))
       }

@@ -4,20 +4,18 @@ internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonMVCC
 internal import KeelsonMember
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonReplicaCore
 internal import KeelsonTelemetry
 internal import SwiftProtobuf
-internal import Synchronization
 
 /// `etcdserverpb.Lease`.
 struct LeaseService: Sendable {
   let context: APIContext
-  private let memory: LeaseResponseBudget
 
   init(context: APIContext) {
     self.context = context
-    memory = LeaseResponseBudget(limit: context.member.store.configuration.responseMemoryBytes)
   }
 
   func register(in router: inout CallRouter) {
@@ -154,7 +152,7 @@ struct LeaseService: Sendable {
       do throws(AccessError) { try check() } catch {
         return call.execute { call.finish(CallStatus(error)) }
       }
-      let response = LeaseListResponse(memory)
+      let response = LeaseListResponse(context.member.memory)
       let isWhole =
         response.append { context.header().append(to: &$0) } && content(response) && response.end()
       let isLongInOnePiece =
@@ -196,24 +194,8 @@ extension APIContext {
   }
 }
 
-/// Limits the total memory of responses that list leases or their keys. Unlike range responses, they copy their data.
-final class LeaseResponseBudget: Sendable {
-  private let limit: Int
-  private let taken = Atomic(0)
-
-  init(limit: Int) { self.limit = limit }
-
-  /// Reserves `count` bytes, or returns false.
-  func take(_ count: Int) -> Bool {
-    if taken.add(count, ordering: .relaxed).newValue <= limit { return true }
-    release(count)
-    return false
-  }
-
-  func release(_ count: Int) { taken.subtract(count, ordering: .relaxed) }
-}
-
-/// A response stored in chunks, each of which is released once it is sent.
+/// A response that lists leases or their keys, in chunks that are released once they are sent. Unlike a range
+/// response, it copies its data.
 ///
 /// `@unchecked Sendable`: created on one thread, and then confined to its call's event loop.
 final class LeaseListResponse: StreamedMessage, @unchecked Sendable {
@@ -224,11 +206,9 @@ final class LeaseListResponse: StreamedMessage, @unchecked Sendable {
   /// The encoded chunks, in reverse order once `end` has been called.
   private var pieces: [Bytes] = []
   private var offset = 0
-  private let memory: LeaseResponseBudget
+  private let memory: MemoryReservation
 
-  init(_ memory: LeaseResponseBudget) { self.memory = memory }
-
-  deinit { memory.release(count) }
+  init(_ budget: MemoryBudget) { memory = MemoryReservation(for: .response, in: budget) }
 
   /// Appends a small item. Returns false if the memory limit is reached.
   @discardableResult
@@ -244,7 +224,8 @@ final class LeaseListResponse: StreamedMessage, @unchecked Sendable {
   }
 
   private func endPiece() -> Bool {
-    guard memory.take(writer.count) else { return false }
+    let missing = count + writer.count - MemoryLimits.unreservedBytes - memory.bytes
+    guard memory.grow(by: max(0, missing)) else { return false }
     count += writer.count
     pieces.append(writer.bytes)
     writer = ByteWriter()

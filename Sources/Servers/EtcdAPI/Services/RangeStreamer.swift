@@ -3,6 +3,7 @@ internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonMVCC
 internal import KeelsonMember
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 
 /// Serves one `RangeStream` call: a range at one revision, in chunks that are read as the client consumes them, so that
@@ -19,6 +20,7 @@ final class RangeStreamer: @unchecked Sendable {
   // The read position. Only one reader thread uses it at a time, because reads are sequential.
   private var cursor: RangeCursor?
   private var chunkKeys = EtcdLimits.rangeStreamFirstKeys
+  private var memory: MemoryReservation?
 
   init(_ operation: RangeOperation, call: ServerCall, context: APIContext) {
     self.operation = operation
@@ -45,8 +47,11 @@ final class RangeStreamer: @unchecked Sendable {
     // reads.
     var count = operation
     count.countOnly = true
-    readChunk(
-      isLong: context.member.store.estimatedCost(of: count) > APIContext.longRangeKeys)
+    let isLong = context.member.store.estimatedCost(of: count) > APIContext.longRangeKeys
+    context.withMemory(Self.firstReservationBytes, for: .response, call) {
+      self.memory = $0
+      self.readChunk(isLong: isLong)
+    }
   }
 
   private func readChunk(isLong: Bool = false) {
@@ -62,6 +67,7 @@ final class RangeStreamer: @unchecked Sendable {
         self.cursor = cursor
         let message = self.encoded(chunk)
         self.adapt(to: message.count)
+        self.memory?.settle(at: Self.chunkBytes + message.count)
         self.call.execute { self.send(message, isLast: chunk.summary != nil) }
       } catch {
         let status = CallStatus(error)
@@ -71,6 +77,8 @@ final class RangeStreamer: @unchecked Sendable {
   }
 
   private static let chunkBytes = 1_048_576
+  /// Enough for a chunk of the largest records. Later, the last chunk is the estimate for the next one.
+  private static let firstReservationBytes = 4 * chunkBytes
 
   private func adapt(to bytes: Int) {
     if bytes < Self.chunkBytes / 2 {

@@ -2,6 +2,7 @@ internal import KeelsonAccess
 internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonMember
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonSnapshotFile
 internal import KeelsonTelemetry
@@ -21,9 +22,13 @@ final class SnapshotStreamer: @unchecked Sendable {
   private var snapshot: SnapshotWriter?
   private var remaining: Int64 = 0
   private var isCounted = false
+  private var memory: MemoryReservation?
   private let begin = NIODeadline.now()
   // The permission to recheck while streaming. Confined to the call's event loop.
   private var ongoingPermission: Authorizer.OngoingPermission?
+
+  /// The memory for a page of the largest records, as it is read, laid out and cut into chunks.
+  private static let bufferBytes = 8 * 1024 * 1024
 
   init(_ call: ServerCall, _ context: APIContext) {
     self.call = call
@@ -40,7 +45,11 @@ final class SnapshotStreamer: @unchecked Sendable {
       ongoingPermission = try context.access.allowOngoing(
         .permission(.maintenance(.snapshot)), for: call)
     } catch { return call.finish(error) }
-    if context.streams.add(call) { readChunk(isFirst: true) }
+    guard context.streams.add(call) else { return }
+    context.withMemory(Self.bufferBytes, for: .response, call) {
+      self.memory = $0
+      self.readChunk(isFirst: true)
+    }
   }
 
   deinit { if isCounted { context.openSnapshots.subtract(1, ordering: .relaxed) } }

@@ -28,7 +28,7 @@ final class ApplySetDeletion: Sendable {
 
   /// Reads the members, which must precede the deletion. A failure does not prevent it.
   func prepare(for call: KubernetesCall, then resume: @escaping @Sendable () -> Void) {
-    let isQueued = call.context.applies.submit(bytes: 0, of: call.sender.name) { [self] done in
+    let isQueued = call.context.applies.submit(of: call.sender.name) { [self] done in
       ApplyExecutor.submit { [self] in
         call.webhookAuthorizer?.allowBlocking()
         let history = try? await ApplySetHistory(

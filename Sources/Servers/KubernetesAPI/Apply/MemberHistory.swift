@@ -89,15 +89,19 @@ struct MemberHistory: RecordHistory {
   private func forEach(at keys: [Bytes], revision: Revision, _ body: (Record) throws -> Void) throws
   {
     for key in keys {
-      var page = RangeOperation(Self.range(key))
-      (page.revision, page.limit) = (revision, Int64(KubernetesLimits.inspectionItems))
+      var range = RangeOperation(Self.range(key))
+      range.revision = revision
+      var cursor: RangeCursor
+      do { cursor = try member.store.cursor(range) } catch { throw APIError(reading: error) }
       while true {
         try store.checkIsRunning()
-        let found: RangeResult
-        do { found = try member.store.range(page) } catch { throw APIError(reading: error) }
-        try found.records.forEach(body)
-        guard found.more, let last = found.records.last else { break }
-        page.keys.key = last.key + [0]
+        let chunk: RangeCursor.Chunk
+        do {
+          chunk = try cursor.read(
+            maxRecords: ChunkLimits.records, maxBytes: MemberObjectStore.pageBytes)
+        } catch { throw APIError(reading: error) }
+        try chunk.records.forEach(body)
+        if chunk.summary != nil { break }
       }
     }
   }

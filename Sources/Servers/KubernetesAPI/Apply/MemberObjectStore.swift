@@ -3,6 +3,7 @@ internal import KeelsonKubernetesCaches
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMVCC
 internal import KeelsonMember
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonReplicaCore
@@ -17,10 +18,16 @@ final class MemberObjectStore: WritableObjectStore {
   /// The error that has ended the apply.
   private let error = Mutex<APIError?>(nil)
   private let author: ChangeAuthor?
+  /// The memory of the input, and of the records that were read.
+  let memory: MemoryLedger
+
+  /// The size at which a page of records ends.
+  static let pageBytes = 4 * 1024 * 1024
 
   /// - Parameter author: that of the commits; nil for a store that changes no objects.
   init(_ context: KubernetesContext, author: ChangeAuthor? = nil) {
     (self.context, self.author) = (context, author)
+    memory = MemoryLedger(for: .plan, in: context.member.memory)
   }
 
   var transactionBytes: Int { context.member.configuration.commandBytes }
@@ -34,6 +41,10 @@ final class MemberObjectStore: WritableObjectStore {
     if context.streams.isClosed { abort(with: .stopping) }
     if ContinuousClock.now > deadline { abort(with: .requestTimeout) }
     if let failure { throw failure }
+  }
+
+  func hold(_ bytes: Int, for item: some Hashable) throws(APIError) {
+    do { try memory.hold(bytes, for: item) } catch { throw APIError(error) }
   }
 
   private func access<Result>(_ body: () throws(APIError) -> Result) throws(StoreFailure) -> Result
@@ -50,28 +61,63 @@ final class MemberObjectStore: WritableObjectStore {
   }
 
   func record(_ key: Bytes, revision: Revision) throws(StoreFailure) -> StoredRecord? {
-    try page(of: KeyRange(key), limit: 1, at: revision).records.first
+    var range = RangeOperation(KeyRange(key))
+    range.revision = revision
+    let found = try access { () throws(APIError) in try context.store.withoutDefaults.range(range) }
+    return found.records.first.map(StoredRecord.init)
   }
 
+  /// Callers keep these records, and may write them.
   func records(at keys: [Bytes]) throws(StoreFailure) -> [StoredRecord] {
-    try access { () throws(APIError) in try context.store.withoutDefaults.readRecords(at: keys) }
+    try access { () throws(APIError) in
+      var records: [StoredRecord] = []
+      for key in keys {
+        if key.last == UInt8(ascii: "/") {
+          records += try self.records(below: key)
+        } else {
+          let record = try context.store.withoutDefaults.readRecord(key)
+          try hold(MemoryEstimate.plan(stored: record?.value.count ?? 0), for: key)
+          records += record.map { [$0] } ?? []
+        }
+      }
+      return records
+    }
   }
 
+  private func records(below prefix: Bytes) throws(APIError) -> [StoredRecord] {
+    let store = context.store.withoutDefaults
+    let read = RetainedRead(of: [.prefix(prefix)], at: store.raw.appliedRevision, in: store.raw)
+    var source = ListSource.ranges([.prefix(prefix)], read, store)
+    var records: [StoredRecord] = []
+    while true {
+      let batch = try source.next(isContinuation: false, isSkimmed: false)
+      for record in batch.records {
+        try hold(record.byteCount, for: record.key)
+        records.append(StoredRecord(record))
+      }
+      if batch.isLast { return records }
+    }
+  }
+
+  /// A page of large objects has fewer than `limit`.
   func records(
     prefix: Bytes, from key: Bytes, limit: Int, revision: Revision
   ) throws(StoreFailure) -> RecordPage {
-    try page(of: KeyRange(key, end: KeyRange.prefix(prefix).end), limit: limit, at: revision)
-  }
-
-  private func page(
-    of keys: KeyRange, limit: Int, at revision: Revision
-  ) throws(StoreFailure) -> RecordPage {
-    var range = RangeOperation(keys)
-    (range.limit, range.revision) = (Int64(limit), revision)
-    let found = try access { () throws(APIError) in try context.store.withoutDefaults.range(range) }
-    return RecordPage(
-      records: found.records.map(StoredRecord.init), hasMore: found.more,
-      revision: revision == .zero ? found.revision : revision)
+    var range = RangeOperation(KeyRange(key, end: KeyRange.prefix(prefix).end))
+    range.limit = Int64(limit)
+    range.revision = revision
+    return try access { () throws(APIError) in
+      let store = context.store.withoutDefaults
+      var cursor: RangeCursor
+      let chunk: RangeCursor.Chunk
+      do throws(StoreError) {
+        cursor = try store.raw.cursor(range)
+        chunk = try cursor.read(maxRecords: .max, maxBytes: Self.pageBytes)
+      } catch { throw APIError(reading: error) }
+      return RecordPage(
+        records: try store.decrypted(chunk.records).map(StoredRecord.init),
+        hasMore: chunk.summary?.more ?? true, revision: cursor.revision)
+    }
   }
 
   func budgetError(of changes: RecordTransaction) throws(StoreFailure) -> APIError? {

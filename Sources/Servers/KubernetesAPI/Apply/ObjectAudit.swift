@@ -2,7 +2,6 @@ internal import KeelsonAPIMachinery
 internal import KeelsonAudit
 internal import KeelsonAuthorization
 internal import KeelsonDocuments
-internal import KeelsonObjectRecovery
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonRequests
@@ -116,19 +115,19 @@ final class ObjectAudit: Sendable {
   /// Records a recovered object as a create, an update or a delete, which the policy's rules know.
   /// - Parameter isCommitted: nil before the write.
   /// - Throws: if the log is in blocking mode and cannot be written.
-  func record(recoveryOf step: RecoveryStep, isCommitted: Bool?) throws(APIError) {
-    let verb = step.verb
-    let object = step.reference
+  func record(_ write: RecoveredWrite, isCommitted: Bool?) throws(APIError) {
+    let verb = write.verb
+    let object = write.object
     guard var record = makeRecord(verb, object) else { return }
     record.setRequestName(object.name)
     record.annotations = AuditAnnotations()
-    record.annotations?.add("keelson.dev/recovered-revision", "\(step.revision)")
+    record.annotations?.add("keelson.dev/recovered-revision", "\(write.revision)")
     guard let isCommitted else {
       if !log.addAhead(record) { throw AuditedRequest.unlogged }
       return
     }
     if !isCommitted { record.setError(APIError(409, "Conflict", "the write was not confirmed")) }
-    record.setStatusCode(!isCommitted ? 409 : step.action == .create ? 201 : 200)
+    record.setStatusCode(!isCommitted ? 409 : verb == "create" ? 201 : 200)
     records.withLock { $0[Self.slot(verb, object)] = (verb, record, !isCommitted) }
   }
 

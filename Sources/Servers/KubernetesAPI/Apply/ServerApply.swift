@@ -37,6 +37,7 @@ struct ServerApply: Sendable {
       return admission
     }
     do throws(APIError) {
+      try store.hold(MemoryEstimate.apply(files: files.map(\.bytes)), for: AtomicRequest.path)
       try await store.catchUp()
       let result = try await apply.run(files)
       if !result.errors.isEmpty, result.objects.isEmpty, let failure = store.failure {

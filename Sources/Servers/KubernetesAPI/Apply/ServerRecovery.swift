@@ -4,6 +4,7 @@ internal import KeelsonAuthorization
 internal import KeelsonEncryption
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMember
+internal import KeelsonMemory
 internal import KeelsonObjectRecovery
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
@@ -20,21 +21,28 @@ struct ServerRecovery: Sendable {
   func run(_ request: RecoveryRequest) async throws(APIError) -> RecoveryReport {
     try await store.catchUp()
     do {
-      var recovery = StoreRecovery(
-        request, in: store, history: MemberHistory(store: store),
-        keys: store.context.store.encryption.keys ?? .none,
-        olderStates: "to set them up, see docs/operate/set-up-backups.md")
-      recovery.openBackups = ownBackups
-      var preparation = try await recovery.prepare(from: request.usesBackups ? backups() : .history)
-      try admit(preparation.plan.steps)
-      if request.isDryRun || preparation.report.refusal != nil {
-        await audit?.finish(failure: nil)
-        return preparation.report
-      }
-      return try await execute(&preparation, recovery)
+      return try await MemoryLedger.current.withValue(store.memory) { try await recover(request) }
+    } catch let shortage as MemoryShortage {
+      throw APIError(shortage)
     } catch {
       throw store.failure ?? error as? APIError ?? APIError(422, "Invalid", "\(error)")
     }
+  }
+
+  private func recover(_ request: RecoveryRequest) async throws -> RecoveryReport {
+    var recovery = StoreRecovery(
+      request, in: store, history: MemberHistory(store: store),
+      keys: store.context.store.encryption.keys ?? .none,
+      olderStates: "to set them up, see docs/operate/set-up-backups.md")
+    recovery.openBackups = ownBackups
+    var preparation = try await recovery.prepare(from: request.usesBackups ? backups() : .history)
+    try admit(preparation.plan.steps)
+    if request.isDryRun || preparation.report.refusal != nil {
+      await audit?.finish(failure: nil)
+      return preparation.report
+    }
+    store.memory.stopRefusing()
+    return try await execute(&preparation, recovery)
   }
 
   private func admit(_ steps: [RecoveryStep]) throws(APIError) {
@@ -70,14 +78,15 @@ struct ServerRecovery: Sendable {
     async throws -> RecoveryReport
   {
     // A deletion that is under way adds steps, and changes their verbs.
-    var announced: [Bytes: RecoveryStep] = [:]
+    var announced: [Bytes: RecoveredWrite] = [:]
     func isNew(_ step: RecoveryStep) -> Bool {
       step.changesStore && announced[step.reference.key + step.verb.utf8] == nil
     }
     func announce(_ steps: [RecoveryStep]) throws(APIError) {
       for step in steps {
-        try audit?.record(recoveryOf: step, isCommitted: nil)
-        announced[step.reference.key + step.verb.utf8] = step
+        let write = RecoveredWrite(verb: step.verb, object: step.reference, revision: step.revision)
+        try audit?.record(write, isCommitted: nil)
+        announced[step.reference.key + step.verb.utf8] = write
       }
     }
     try announce(preparation.plan.steps.filter(isNew))
@@ -93,8 +102,8 @@ struct ServerRecovery: Sendable {
     } catch { outcome = .failure(error) }
 
     let committed = Set(preparation.plan.steps.filter(\.isCommitted).map(\.reference.key))
-    for step in announced.values {
-      try audit?.record(recoveryOf: step, isCommitted: committed.contains(step.reference.key))
+    for write in announced.values {
+      try audit?.record(write, isCommitted: committed.contains(write.object.key))
     }
     await audit?.finish(failure: nil)
     return try outcome.get()
@@ -110,6 +119,13 @@ struct ServerRecovery: Sendable {
     let (archive, own) = try store.context.openBackups()
     return .archive(archive, own: own)
   }
+}
+
+/// What the audit log needs of a step, without the object's contents.
+struct RecoveredWrite {
+  let verb: ByteString
+  let object: ObjectReference
+  let revision: Revision
 }
 
 extension RecoveryStep {

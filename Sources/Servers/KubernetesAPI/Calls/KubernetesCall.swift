@@ -10,6 +10,7 @@ internal import KeelsonKubernetesRuntime
 internal import KeelsonKubernetesWebhooks
 internal import KeelsonMVCC
 internal import KeelsonMember
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonReplicaCore
 internal import KeelsonRequests
@@ -39,6 +40,8 @@ final class KubernetesCall: @unchecked Sendable {
   /// Whether the request was logged for blocking its event loop. Confined to that loop.
   private var hasBlockedLoop = false
   let times = RequestTimes()
+  /// The memory of a large write or get, until its response is queued.
+  var memory: MemoryReservation?
   var authorization = AuthorizationState()
   /// Nil without an authorization webhook.
   var webhookAuthorizer: WebhookAuthorizer?

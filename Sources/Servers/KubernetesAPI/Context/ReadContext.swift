@@ -6,6 +6,7 @@ internal import KeelsonKubernetesRuntime
 internal import KeelsonKubernetesWebhooks
 internal import KeelsonMVCC
 internal import KeelsonMember
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 
@@ -28,8 +29,6 @@ final class ReadContext: Sendable {
   let journals = ChangeJournals()
   /// Calls conversion webhooks for reads. It has its own limits, so that reads cannot starve writes.
   let webhooks: WebhookClient
-  /// The memory budget for response chunks that are buffered while a webhook converts the rest.
-  let bufferedChunks = ByteBudget(limit: ChunkLimits.totalBufferedBytes)
   private let metrics: RequestMetrics
   private let log: @Sendable (MemberNotice) -> Void
   private let decodeErrorLogLimit = LogRateLimiter()
@@ -55,7 +54,7 @@ final class ReadContext: Sendable {
     self.log = log
     streams = metrics.streams
     selectorIndexes = SelectorIndexes(store, member.readers) { [streams] in streams.isClosed }
-    webhooks = WebhookClient(store, metrics.webhooks, member.readers)
+    webhooks = WebhookClient(store, metrics.webhooks, member, for: .response)
 
     // Without a leader, a watch would get no events, and its informer would serve stale objects.
     member.observeAvailability { [streams] isAvailable in

@@ -5,6 +5,7 @@ internal import KeelsonKubernetesMetrics
 internal import KeelsonKubernetesRuntime
 internal import KeelsonKubernetesWebhooks
 internal import KeelsonMember
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonSerialization
@@ -54,7 +55,7 @@ final class WriteContext: Sendable {
     quotas = QuotaIndex(member.store)
     admissionRecords = AdmissionRecordCache(store)
     webhooks = WebhookClient(
-      store, metrics.webhooks, readers, credentials: options.webhookCredentials)
+      store, metrics.webhooks, member, for: .write, credentials: options.webhookCredentials)
     podSecurityMetrics = metrics.podSecurity
   }
 

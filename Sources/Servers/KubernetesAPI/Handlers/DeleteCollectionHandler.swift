@@ -7,6 +7,7 @@ internal import KeelsonKubernetesRuntime
 internal import KeelsonKubernetesWebhooks
 internal import KeelsonMVCC
 internal import KeelsonMember
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonRequests
@@ -25,6 +26,7 @@ final class DeleteCollectionHandler: @unchecked Sendable {
   private let writer: ResponseEncoder
   private let options: WriteOptions
   private var records: [Record] = []
+  private let memory: MemoryLedger
   /// The revision at which `records` was read.
   private var revision = Revision.zero
   private var next = 0
@@ -36,6 +38,7 @@ final class DeleteCollectionHandler: @unchecked Sendable {
     self.context = context
     self.path = path
     self.type = type
+    memory = MemoryLedger(for: .response, in: context.member.memory)
     let version = path.resource.version
     selector = try ListOptions(call.query, type, version: version).selector
     writer = ResponseEncoder(type, version: version, form: call.form)
@@ -77,22 +80,41 @@ final class DeleteCollectionHandler: @unchecked Sendable {
     }
   }
 
-  /// Reads the whole collection, converted to the request's API version.
+  /// Reads the objects that may match, converted to the request's API version.
   private func find(completion: @escaping RecordConverter.Completion) {
-    let prefix = type.prefix(namespace: path.namespace)
-    let found: RangeResult
-    do throws(APIError) {
-      found = try context.store.range(RangeOperation(.prefix(prefix)))
-    } catch {
+    let converter = RecordConverter(type, version: path.resource.version, for: call)
+    let records: [Record]
+    do throws(APIError) { records = try candidates(areConverted: converter != nil) } catch {
       return call.reject(error)
     }
-    revision = found.revision
-    let records = found.records.filter { type.identity(ofKey: $0.key) != nil }
-    guard let converter = RecordConverter(type, version: path.resource.version, for: call) else {
-      return completion(.success(records))
-    }
+    guard let converter else { return completion(.success(records)) }
     converter.convert(
       records, while: { !self.call.responder.isCancelled }, completion: completion)
+  }
+
+  /// Reads the collection in batches, and reserves memory for the objects that it keeps.
+  /// - Parameter areConverted: whether the selector applies only after a conversion.
+  private func candidates(areConverted: Bool) throws(APIError) -> [Record] {
+    let store = context.store
+    let prefix = type.prefix(namespace: path.namespace)
+    revision = store.raw.appliedRevision
+    let read = RetainedRead(of: [.prefix(prefix)], at: revision, in: store.raw)
+    var source = ListSource.ranges([.prefix(prefix)], read, store)
+    // Otherwise the records are those of the store.
+    let areCopies = areConverted || store.covering(prefix) != nil || store.raw.hasValuesInEngine
+
+    var (records, byteCount) = ([Record](), 0)
+    while true {
+      try call.checkIsWanted()
+      let batch = try source.next(isContinuation: false, isSkimmed: false)
+      for record in batch.records
+      where type.identity(ofKey: record.key) != nil && (areConverted || selector.matches(record)) {
+        records.append(record)
+        byteCount += areCopies ? record.byteCount : 0
+      }
+      do { try memory.hold(byteCount, for: prefix) } catch { throw APIError(error) }
+      if batch.isLast { return records }
+    }
   }
 
   private func deleteNext() {
@@ -133,9 +155,9 @@ final class DeleteCollectionHandler: @unchecked Sendable {
   private func respond() {
     let source = ListSource.records(records[...], at: revision)
     call.onReaderThread(in: .bulk) {
-      ChunkedResponse(
-        self.call, ListChunks(RecordSource(source, nil), self.selector, self.writer)
-      ).start()
+      // The objects are deleted, so the response must not wait for memory.
+      ChunkedResponse(self.call, ListChunks(RecordSource(source, nil), self.selector, self.writer))
+        .start(holding: self.memory)
     }
   }
 }

@@ -5,11 +5,16 @@ internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesAuthentication
 internal import KeelsonKubernetesRuntime
 internal import KeelsonManifests
+internal import KeelsonMember
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
 internal import KeelsonRequests
 
 extension KubernetesCall {
+  /// The memory that an undo or a recovery waits for. Once it runs, it gets more only if there is room.
+  private static let recoveryBytes = 32 * 1024 * 1024
+
   /// Serves `AtomicRequest.path`. POST applies the body, and GET describes apply sets.
   func serveApply() throws(APIError) {
     let check = try authorizeEachObject().check
@@ -22,7 +27,12 @@ extension KubernetesCall {
     let apply = ServerApply(
       store: MemberObjectStore(context, author: author), user: requester,
       audit: objectAudit(isDryRun: parsed.options.isDryRun), check: check, authorizer: authorizer)
-    try enqueue(on: apply.store) { () async throws(APIError) in
+    let (bytes, largest) = (
+      MemoryEstimate.apply(bytes: request.body.count), context.member.memory.largest
+    )
+    guard bytes <= largest else { throw APIError(MemoryShortage.tooLarge(bytesMax: largest)) }
+    // The plan also reads the objects that it replaces.
+    try enqueue(on: apply.store, reserving: bytes + bytes / 2) { () async throws(APIError) in
       try await self.execute(parsed, apply)
     }
   }
@@ -42,7 +52,8 @@ extension KubernetesCall {
     let recovery = ServerRecovery(
       store: MemberObjectStore(context, author: try writeOptions(.create).author),
       audit: objectAudit(isDryRun: false), user: requester, authorizer: authorizer)
-    try enqueue(on: recovery.store) { () async throws(APIError) in
+    let bytes = min(Self.recoveryBytes, context.member.memory.capacity / 2)
+    try enqueue(on: recovery.store, reserving: bytes) { () async throws(APIError) in
       self.respond(200, try await recovery.run(parsed).value.json)
     }
   }
@@ -53,22 +64,49 @@ extension KubernetesCall {
   }
 
   /// Runs `body` on an apply thread when it is the user's turn.
+  /// - Parameter bytes: the memory to wait for, including that of the request's body.
   func enqueue(
-    on store: MemberObjectStore, _ body: @escaping @Sendable () async throws(APIError) -> Void
+    on store: MemberObjectStore, reserving bytes: Int = 0,
+    _ body: @escaping @Sendable () async throws(APIError) -> Void
   ) throws(APIError) {
     guard ApplyExecutor.shared != nil else { throw .unavailable("no thread can be started") }
     responder.onCancel = { store.abort(with: .requestTimeout) }
+    // An earlier apply can take minutes, in which other bodies must get through.
+    _ = responder.yieldRequestBudget()
+
     // The barrier also verifies the credentials against the revocations of other members.
     afterReadBarrier { [self] in
-      let isQueued = context.applies.submit(bytes: request.body.count, of: sender.name) { done in
-        ApplyExecutor.submit {
-          defer { done() }
-          self.webhookAuthorizer?.allowBlocking()
-          do throws(APIError) { try await body() } catch { self.reject(error) }
+      let isQueued = context.applies.submit(of: sender.name) { done in
+        self.reserve(bytes, in: store, orElse: done) {
+          ApplyExecutor.submit {
+            defer {
+              store.memory.end()
+              done()
+            }
+            self.webhookAuthorizer?.allowBlocking()
+            do throws(APIError) { try await body() } catch { self.reject(error) }
+          }
         }
       }
       if !isQueued { reject(.tooManyRequests) }
     }
+  }
+
+  /// Calls `body` once the store has its first memory, or `refused` after the request has been rejected.
+  private func reserve(
+    _ bytes: Int, in store: MemberObjectStore, orElse refused: @escaping @Sendable () -> Void,
+    _ body: @escaping @Sendable () -> Void
+  ) {
+    guard bytes > MemoryLimits.unreservedBytes else { return body() }
+    let start: @Sendable (MemoryReservation?) -> Void = { granted in
+      guard let granted else { return refused() }
+      store.memory.start(with: granted)
+      self.responder.execute {
+        self.responder.releaseRequestBudget()
+        body()
+      }
+    }
+    if let granted = reserve(bytes, for: .plan, later: start) { start(granted) }
   }
 
   private func execute(_ parsed: AtomicRequest, _ apply: ServerApply) async throws(APIError) {

@@ -4,6 +4,7 @@ internal import KeelsonKubernetesRuntime
 internal import KeelsonKubernetesWebhooks
 internal import KeelsonMVCC
 internal import KeelsonMember
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonRequests
 internal import KeelsonSerialization
@@ -42,13 +43,18 @@ extension KubernetesCall {
       return .read(.resident(record))
     }
     // An event loop must not read from disk, call a KMS plugin, or encode a large object.
+    let isLarge = record.valueCount > SizeThreshold.inlineCopy
+    let bytes = isLarge ? MemoryEstimate.read(stored: record.valueCount) : 0
     return .deferred { call, resume in
-      call.onReaderThread {
-        call.rejectingErrors { () throws(APIError) in
-          let record = try call.context.store.range(RangeOperation(KeyRange(key))).records.first
-          try call.checkCRD()
-          guard let record else { throw .notFound(type, name) }
-          resume(.read(type.conversion == nil ? .copied(StoredRecord(record)) : .resident(record)))
+      call.withMemory(bytes, for: .response) {
+        call.onReaderThread {
+          call.rejectingErrors { () throws(APIError) in
+            let record = try call.context.store.range(RangeOperation(KeyRange(key))).records.first
+            try call.checkCRD()
+            guard let record else { throw .notFound(type, name) }
+            resume(
+              .read(type.conversion == nil ? .copied(StoredRecord(record)) : .resident(record)))
+          }
         }
       }
     }

@@ -120,10 +120,9 @@ final class ListHandler: Sendable {
     let isSkimmed = writer.metadataVersion != nil || !options.selector.selectsAll
     let source = RecordSource(records, converter, isSkimmed: isSkimmed)
     if options.limit > 0 {
-      ChunkedResponse(
-        call, PageChunks(source, count: count, options, prefix: prefix, writer),
-        isLong: hasLongPage
-      ).start()
+      let page = PageChunks(
+        source, count: count, options, prefix: prefix, writer, in: context.member.memory)
+      ChunkedResponse(call, page, isLong: hasLongPage).start()
     } else {
       ChunkedResponse(call, ListChunks(source, options.selector, writer)).start()
     }

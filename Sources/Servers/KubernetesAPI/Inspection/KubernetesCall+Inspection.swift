@@ -3,7 +3,9 @@ internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesRuntime
 internal import KeelsonMember
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonReplicaCore
 internal import KeelsonRequests
@@ -26,11 +28,15 @@ extension KubernetesCall {
         try self.inspect(endpoint, objects)
       }
     }
+    let bytes =
+      endpoint == .usage ? 0 : MemoryEstimate.read(stored: KubernetesLimits.inspectionBytes)
     afterReadBarrier { [self] in
-      inListQueue { [self] in
-        rejectingErrors { () throws(APIError) in
-          if endpoint == .usage { return try serveUsage() }
-          try inspect(endpoint, objects)
+      withMemory(bytes, for: .response) { [self] in
+        inListQueue { [self] in
+          rejectingErrors { () throws(APIError) in
+            if endpoint == .usage { return try serveUsage() }
+            try inspect(endpoint, objects)
+          }
         }
       }
     }

@@ -4,6 +4,7 @@ internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMember
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 
 enum ResponseProgress {
@@ -65,7 +66,10 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
   /// Whether the last chunk is encoded.
   private var isComplete = false
   private var bufferedBytes = 0
-  private lazy var share = ByteBudget.Share(of: call.context.reads.bufferedChunks)
+  /// The memory for reading and encoding the next chunk. Nil for a small list on the event loop.
+  private var memory: MemoryReservation?
+  private var ledger: MemoryLedger?
+  private lazy var bufferMemory = MemoryReservation(for: .response, in: call.context.member.memory)
   private var hasBegun = false
   private var compression: GzipStream?
   private var isWaiting = false
@@ -83,8 +87,25 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
     self.continuation = continuation
   }
 
-  /// Encodes the first chunk. Call it on a reader thread, unless the records are few, small and already read.
-  func start() { makeChunk() }
+  /// Encodes the first chunk, once there is memory for it. Call it on a reader thread, unless the records are few,
+  /// small and already read.
+  func start() {
+    if call.responder.loop.isCurrent { return makeChunk() }
+    let granted = call.reserve(ChunkLimits.firstReservationBytes, for: .response) { granted in
+      self.memory = granted
+      if granted != nil { self.scheduleRemainder() }
+    }
+    guard let granted else { return }
+    memory = granted
+    makeChunk()
+  }
+
+  /// Encodes the first chunk of records whose memory is reserved, without a wait. Call it on a reader thread.
+  func start(holding ledger: MemoryLedger) {
+    self.ledger = ledger
+    memory = MemoryReservation(for: .response, in: call.context.member.memory)
+    makeChunk()
+  }
 
   /// Queues the encoding of the next chunk for a reader thread. Returns false if the queue is full.
   private func scheduleChunk() -> Bool {
@@ -108,6 +129,8 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
       }
     } catch { return fail(error) }
     isComplete = progress == .complete
+    // The next chunk will be like this one.
+    memory?.settle(at: ChunkLimits.streamBytes + chunk.count)
     if !hasBegun, ready.isEmpty {
       if isComplete, continuation == nil {
         return call.respond(200, chunk, isInListQueue: !call.responder.loop.isCurrent)
@@ -129,7 +152,8 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
       return false
     }
     bufferedBytes += chunk.count
-    return bufferedBytes <= ChunkLimits.bufferedBytes && share.take(chunk.count)
+    return bufferedBytes <= ChunkLimits.bufferedBytes
+      && bufferMemory.grow(by: chunk.count, isOptional: true)
   }
 
   private func fail(_ error: APIError) {
@@ -185,6 +209,7 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
     }
     call.write(ready.removeFirst())
     if isComplete, ready.isEmpty {
+      memory = nil
       if let continuation {
         compression?.stopCompressing()
         call.eventCompression = compression

@@ -3,6 +3,7 @@ internal import KeelsonAPIMachinery
 internal import KeelsonEncoding
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMVCC
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonRequests
 internal import KeelsonSerialization
@@ -161,13 +162,18 @@ struct PageChunks: ResponseChunks {
   private var records: [Record] = []
   private var encoder: ListChunks?
   private var byteCount = 0
+  private let bytesMax: Int
+  /// The memory for `records` beyond the bytes that need no reservation.
+  private let memory: MemoryReservation
   /// The number of objects that were scanned.
   private var seen: Int64 = 0
 
   init(
     _ source: RecordSource, count: Int, _ options: ListOptions, prefix: Bytes,
-    _ writer: ResponseEncoder
+    _ writer: ResponseEncoder, in budget: MemoryBudget
   ) {
+    memory = MemoryReservation(for: .response, in: budget)
+    bytesMax = min(KubernetesLimits.listPageBytes, budget.capacity / 16)
     self.source = source
     self.count = count
     self.options = options
@@ -187,15 +193,20 @@ struct PageChunks: ResponseChunks {
         guard options.selector.matches(record) else { continue }
         records.append(record)
         byteCount += record.valueCount
-        guard records.count == limit || byteCount >= KubernetesLimits.listPageBytes else {
-          continue
-        }
+        if records.count < limit, hasRoom() { continue }
         let isLast = index + 1 == batch.records.count && batch.isLast
         return try encode(to: &chunk, continuingAfter: isLast ? nil : record.key)
       }
       if batch.isLast { return try encode(to: &chunk, continuingAfter: nil) }
     }
     return .pending
+  }
+
+  /// Returns whether the page may take another object. If memory is short, the page ends early instead of waiting.
+  private func hasRoom() -> Bool {
+    guard byteCount < bytesMax else { return false }
+    let missing = byteCount - MemoryLimits.unreservedBytes - memory.bytes
+    return missing <= 0 || memory.grow(by: missing + ChunkLimits.bytes, isOptional: true)
   }
 
   /// Starts to encode the page. `last` is the key of its last object, if more objects follow.

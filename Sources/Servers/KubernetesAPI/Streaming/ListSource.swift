@@ -57,9 +57,14 @@ enum ListSource: Sendable {
       self = .ranges(ranges, read, store)
       return (try store?.decrypted(records) ?? records, ranges.isEmpty)
     case .records(let records, let revision):
-      let rest = records.dropFirst(ChunkLimits.records)
+      var (count, byteCount) = (0, 0)
+      for record in records.prefix(ChunkLimits.records) where byteCount < ChunkLimits.bytes {
+        count += 1
+        byteCount += record.byteCount
+      }
+      let rest = records.dropFirst(count)
       self = .records(rest, at: revision)
-      return (Array(records.prefix(ChunkLimits.records)), rest.isEmpty)
+      return (Array(records.prefix(count)), rest.isEmpty)
     }
   }
 }

@@ -54,7 +54,7 @@ extension Store {
       return RangeResult(count: Int64(count ?? 0), revision: present)
     }
     if slice.next != nil || !slice.missing.isEmpty {
-      slice.memory = MemoryShare(of: responseMemory)
+      slice.memory = MemoryShare(of: configuration.requestMemory)
     }
     try resolve(&slice, at: pin, wantsValues: wantsValues)
     while let next = slice.next, slice.records.count < plan.fetchLimit {
@@ -83,7 +83,7 @@ extension Store {
       slice.missingBytes += record.byteCount
     }
     if slice.missing.isEmpty { return }
-    slice.memory = MemoryShare(of: responseMemory)
+    slice.memory = MemoryShare(of: configuration.requestMemory)
     swap(&slice.records, &result.records)
     try resolve(&slice, at: pin)
     swap(&slice.records, &result.records)

@@ -16,7 +16,7 @@ struct RetainedVersions: Sendable {
 extension Store {
   /// Saves what a read would lose by a compaction up to `floor`, or else gives the read up.
   func save(_ old: RetainedVersions, beforeCompacting floor: Int64) {
-    let limit = min(StoreLimits.retainedReadBytes, configuration.responseMemoryBytes)
+    let limit = min(StoreLimits.retainedReadBytes, configuration.engineReadBytes)
     let used = state.withLock { $0.retained.reduce(0) { $0 + $1.byteCount } }
     let new = (try? unsavedVersions(of: old, maxBytes: limit - used)).map { added in
       var new = old

@@ -57,14 +57,14 @@ extension Store {
 
   // MARK: Engine reads
 
-  /// Returns whether the data that a command reads from the engine fits the response memory budget. Every member reads
+  /// Returns whether the data that a command reads from the engine fits `engineReadBytes`. Every member reads
   /// that data to apply the command, and again on replay, so an oversized command would crash them all.
   ///
   /// - Parameter mayTakeLong: whether to examine every key, instead of only the first keys of each range.
   /// - Returns: nil if the examined keys are not enough to decide.
   public func hasMemory(for command: StoreCommand, mayTakeLong: Bool = true) -> Bool? {
     if !command.mayNeedEngine(hasValuesInEngine) { return true }
-    let maximum = min(configuration.responseMemoryBytes, ProtocolLimits.responseBytes)
+    let maximum = min(configuration.engineReadBytes, ProtocolLimits.responseBytes)
     var needs = MemoryNeeds(store: self, mayTakeLong: mayTakeLong)
     let bytes: Int
     switch command {

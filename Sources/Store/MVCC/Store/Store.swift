@@ -25,7 +25,6 @@ public final class Store: Sendable {
   let written = Atomic<Int64>(0)
   private let logged = Atomic<UInt64>(.max)
   let rangeCount = Atomic<Int64>(0)
-  let responseMemory: ResponseMemory
 
   /// Opens the store in an engine. An empty engine gives an empty store at revision 1.
   ///
@@ -44,7 +43,6 @@ public final class Store: Sendable {
     loadStatistics = loader.statistics
     currentEngine = Mutex(engine)
     self.configuration = configuration
-    responseMemory = ResponseMemory(limit: configuration.responseMemoryBytes)
     let revision = loader.revision
     recent = RecentRecords(
       after: revision, maxBytes: configuration.recentRecordBytes, pause: configuration.pause)

@@ -1,3 +1,4 @@
+package import KeelsonMemory
 public import KeelsonPrimitives
 
 public struct StoreConfiguration: Sendable {
@@ -43,9 +44,10 @@ public struct StoreConfiguration: Sendable {
   public var memoryBytes = Int.max
   /// The minimum size of a value that may be evicted.
   public var minEvictedValueBytes = 256
-  /// The total memory budget for records that responses read from the engine. Exceeding it throws
-  /// `StoreError.noMemory`.
-  public var responseMemoryBytes = Int.max
+  /// Counts the records that responses read from the engine. Without room there, a read throws `StoreError.noMemory`.
+  package var requestMemory = MemoryBudget(capacity: .max)
+  /// The most bytes that a command or a compaction may read from the engine. They can neither wait nor be refused.
+  public var engineReadBytes = Int.max
   /// Called on the engine thread with `Store.heldBytes`, with no lock held, after each 32 MiB or so of older values has
   /// been freed. Returns whether to continue freeing immediately.
   public var canReleaseMore: @Sendable (Int) -> Bool = { _ in true }

@@ -1,6 +1,8 @@
 internal import KeelsonEngine
 internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
 internal import KeelsonMVCC
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonReplicaCore
 internal import KeelsonTelemetry
@@ -86,7 +88,10 @@ final class EngineThread: @unchecked Sendable {
     shared.engineWork.writeSmallFiles()
     shared.engineWork.removeRetired()
     periodic(now)
-    shared.trimming.look(shared.store.heldBytes)
+    let storeBytes = shared.store.heldBytes
+    shared.trimming.look(storeBytes)
+    shared.configuration.requestMemory.capacity = ResourceLimits.requestBytes(
+      of: ResourceLimits.present.memoryBytes, besideStore: storeBytes)
     shared.store.releaseValues()
     shared.examineLastCompaction(by: clock)
     proposeCompaction(now)

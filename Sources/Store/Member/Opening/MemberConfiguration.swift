@@ -1,5 +1,6 @@
 internal import KeelsonLinuxEnvironment
 public import KeelsonMVCC
+package import KeelsonMemory
 public import KeelsonPrimitives
 public import KeelsonRaft
 public import KeelsonReplicaCore
@@ -83,6 +84,9 @@ public struct MemberConfiguration: Sendable {
   package var classifyUpdate: UpdateEffect.Classifier = { _, _, _ in nil }
   /// The approximate memory for keys and their latest values (`--memory-budget`). Further values stay in the engine.
   public var memoryBytes = Int.max
+  /// The memory of requests. The member adapts its size to that of the store.
+  package var requestMemory = MemoryBudget(
+    capacity: ResourceLimits.requestBytes(of: ResourceLimits.present.memoryBytes, besideStore: 0))
   /// The number of applied entries that triggers an engine flush and a log truncation (`--snapshot-count`).
   public var snapshotCount: UInt64 = 10_000
   /// The size of applied log that triggers an engine flush, even if `snapshotCount` is not reached.
@@ -209,7 +213,10 @@ extension MemberConfiguration {
 
   /// Raft's timeouts, in heartbeat ticks.
   var raftSettings: RaftSettings {
-    RaftSettings(electionTicks: max(2, electionTimeoutMilliseconds / heartbeatMilliseconds))
+    var settings = RaftSettings(
+      electionTicks: max(2, electionTimeoutMilliseconds / heartbeatMilliseconds))
+    settings.windowBytes = min(settings.windowBytes, ResourceLimits.present.budgetBytes / 32)
+    return settings
   }
 
   var tickInterval: Duration { .milliseconds(heartbeatMilliseconds) }

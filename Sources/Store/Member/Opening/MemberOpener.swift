@@ -214,7 +214,11 @@ struct MemberOpener {
     opening.storeConfiguration = { engine in
       var settings = StoreConfiguration()
       settings.memoryBytes = configuration.memoryBytes
-      settings.responseMemoryBytes = ResourceLimits.present.responseBytes
+      settings.requestMemory = configuration.requestMemory
+      let limits = ResourceLimits.present
+      settings.engineReadBytes = limits.responseBytes
+      settings.recentRecordBytes = min(settings.recentRecordBytes, limits.budgetBytes / 16)
+      settings.historyReadBytes = min(settings.historyReadBytes, limits.budgetBytes / 256)
       settings.canReleaseMore = { trimming.look($0) }
       settings.pause = { _ = usleep(Self.slicePause) }
       settings.onLostValue = { line in configuration.onFatal(line) }

@@ -1,0 +1,300 @@
+"""A member in a memory cgroup gets every kind of request at its documented limit, from many clients at once."""
+
+import base64
+import json
+import os
+import random
+import re
+import ssl
+import time
+import unittest
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from http.client import IncompleteRead
+from pathlib import Path
+
+import grpc
+from harness import TIMEOUT_SECONDS, Case, Member, encryption, named, until
+from http_client import Connection
+
+MIB = 1 << 20
+SEED = int(os.environ.get("SEED", "1"))
+CLIENTS = 40
+REQUESTS = int(os.environ.get("REQUESTS", "240"))
+ROUTES = "/apis/keelson.dev/v1"
+# The data of a Secret or ConfigMap, the value of a put, and the body of a Kubernetes request, less their envelopes.
+DATA_BYTES = MIB - 1024
+VALUE_BYTES = 3 * MIB // 2 - 1024
+BODY_BYTES = 3 * MIB - 1024
+SERVED, BUSY, TOO_LARGE, CUT_OFF = "served", "busy", "too large", "cut off"
+
+
+def core(namespace, resource):
+    return f"/api/v1/namespaces/{namespace}/{resource}"
+
+
+def varint(number):
+    return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + varint(number >> 7)
+
+
+def field(number, content):
+    """Encodes a length-delimited field of a protobuf message."""
+    return varint(number << 3 | 2) + varint(len(content)) + content
+
+
+def prefix(key):
+    return field(1, key + b"/") + field(2, key + b"0")
+
+
+def memory_group(case, mebibytes):
+    """Makes a cgroup with a limit, as a container has. In version 1 it lies below the test's own."""
+    own = re.search(r"^\d+:memory:(.*)$", Path("/proc/self/cgroup").read_text(), re.MULTILINE)
+    folder = Path("/sys/fs/cgroup" + (f"/memory{own[1]}" if own else "")) / f"keelson-test-{os.getpid()}"
+    try:
+        folder.mkdir()
+        case.addCleanup(folder.rmdir)
+        (folder / ("memory.limit_in_bytes" if own else "memory.max")).write_text(str(mebibytes * MIB))
+    except OSError as error:
+        case.skipTest(f"no memory cgroup: {error}")
+    return folder
+
+
+class Requests:
+    """Each method sends one kind of request once, and returns its outcome. Its argument picks the user and the object."""
+
+    def __init__(self, case, mebibytes):
+        tokens = case.folder / "tokens"
+        tokens.write_text("".join(f'token{n},user{n},{n},"system:masters"\n' for n in range(CLIENTS)))
+        self.member = Member(case, f"--token-auth-file={tokens}", encryption(case.folder / "keys", ["secrets"], "a"))
+        self.member.wrapper = ["sh", "-c", f'echo $$ > {memory_group(case, mebibytes)}/cgroup.procs && exec "$@"', "sh"]
+        self.member.start()
+        self.noise = random.Random(SEED).randbytes(2 * MIB)
+        self.text = self.noise.hex()
+        self.deletions = {}
+
+    def secret(self, name, size):
+        return named(name, data={"release": base64.b64encode(self.noise[:size]).decode()})
+
+    def config_map(self, name, size):
+        return named(name, apiVersion="v1", kind="ConfigMap", data={"text": self.text[:size]})
+
+    def fill(self, namespace, resource, objects):
+        self.member.create("/api/v1/namespaces", named(namespace))
+        with closing(self.member.connect()) as connection:
+            for body in objects:
+                assert connection.call("POST", core(namespace, resource), body).status == 201
+
+    def add_releases(self):
+        self.fill("releases", "secrets", (self.secret(f"s{n}", 100_000) for n in range(300)))
+
+    def add_accident(self, namespace, count):
+        self.fill(namespace, "configmaps", (self.config_map(f"c{n}", DATA_BYTES) for n in range(count)))
+        start = self.member.get("/api/v1/namespaces")["metadata"]["resourceVersion"]
+        for n in range(count):
+            self.member.must("DELETE", f"{core(namespace, 'configmaps')}/c{n}")
+        self.deletions[namespace] = start
+
+    def add_everything(self):
+        self.add_releases()
+        self.fill("large", "configmaps", (self.config_map(f"c{n}", DATA_BYTES) for n in range(CLIENTS)))
+        self.fill("applied", "configmaps", [])
+        self.widgets = self.member.define("widgets", "Widget")
+        for n in range(CLIENTS):
+            assert self.put(n) == SERVED
+        self.add_accident("slip", 4)
+        self.add_accident("disaster", 100)
+
+    def send(self, n, method, path, body=None, headers=None, url=None):
+        """Reads the response at about 50 MB/s, as a client that decodes it."""
+        with closing(Connection(url or self.member.url, "" if url else f"token{n % CLIENTS}", self.member.tls)) as connection:
+            try:
+                response = connection.stream(method, path, body, headers)
+                start = response.read(500)
+                while response.read(MIB):
+                    time.sleep(0.02)
+            except (ConnectionError, ssl.SSLError, IncompleteRead):
+                # While others wait for memory, a member disconnects the clients that pause.
+                return CUT_OFF
+        if response.status == 429:
+            assert url or response.getheader("Retry-After"), start
+            return BUSY
+        assert response.status < 300 or response.status == 413, (response.status, start)
+        return TOO_LARGE if response.status == 413 else SERVED
+
+    def call(self, method, message, is_stream=False):
+        options = [("grpc.max_receive_message_length", -1), ("grpc.use_local_subchannel_pool", 1), ("grpc.enable_http_proxy", 0)]
+        with grpc.insecure_channel(self.member.endpoint.removeprefix("http://"), options) as channel:
+            try:
+                if is_stream:
+                    for _ in channel.unary_stream(method)(message, timeout=TIMEOUT_SECONDS):
+                        pass
+                else:
+                    channel.unary_unary(method)(message, timeout=TIMEOUT_SECONDS)
+            except grpc.RpcError as error:
+                if error.code() == grpc.StatusCode.INVALID_ARGUMENT and "memory" in error.details():
+                    return TOO_LARGE
+                if error.code() == grpc.StatusCode.UNAVAILABLE:
+                    return CUT_OFF
+                assert error.code() == grpc.StatusCode.RESOURCE_EXHAUSTED, error
+                assert "space exceeded" not in error.details(), error
+                return BUSY
+        return SERVED
+
+    def page(self, n):
+        return self.send(n, "GET", "/api/v1/secrets?limit=500")
+
+    def page_of_large_objects(self, n):
+        accept = ["application/json", "application/vnd.kubernetes.protobuf", "application/yaml"][n % 3]
+        return self.send(n, "GET", core("large", "configmaps") + "?limit=10000", headers={"Accept": accept})
+
+    def whole_list(self, n):
+        return self.send(n, "GET", core("large", "configmaps"), headers={"Accept-Encoding": ["gzip", "identity"][n % 2]})
+
+    def watch(self, n):
+        return self.send(n, "GET", core("large", "configmaps") + "?watch=true&timeoutSeconds=2")
+
+    def get(self, n):
+        return self.send(n, "GET", f"{core('large', 'configmaps')}/c{n % CLIENTS}")
+
+    def patch(self, n):
+        return self.send(n, "PATCH", f"{core('large', 'configmaps')}/c{n % CLIENTS}", {"data": {"run": str(n)}})
+
+    def create(self, n):
+        body = json.dumps(self.secret(f"new{n}", DATA_BYTES)).ljust(BODY_BYTES)
+        return self.send(n, "POST", core("default", "secrets"), body)
+
+    def create_dense(self, n):
+        """Small values take many times their size once they are decoded."""
+        body = named(f"w{n}", apiVersion="example.test/v1", kind="Widget", spec=[{"a": 0}] * (VALUE_BYTES // 8))
+        return self.send(n, "POST", self.widgets + "?dryRun=All", json.dumps(body, separators=(",", ":")))
+
+    def delete_collection(self, n):
+        return self.send(n, "DELETE", core("releases", "secrets") + "?dryRun=All&fieldSelector=metadata.name=s1")
+
+    def history(self, n):
+        return self.send(n, "GET", f"{ROUTES}/history?resource=configmaps&namespace=large&name=c{n % CLIENTS}")
+
+    def apply(self, n, count=2, size=DATA_BYTES):
+        items = [self.config_map(f"a{n}-{index}", size) for index in range(count)]
+        return self.send(n, "POST", f"{ROUTES}/apply?defaultNamespace=applied", {"apiVersion": "v1", "kind": "List", "items": items})
+
+    def apply_most_bytes(self, n):
+        return self.apply(n, count=32)
+
+    def apply_most_objects(self, n):
+        return self.apply(n, count=10_000, size=100)
+
+    def undo(self, n, namespace="slip", **fields):
+        body = {"objects": [{"resource": "configmaps"}], "at": self.deletions[namespace], "dryRun": True}
+        return self.send(n, "POST", f"{ROUTES}/recover", body | {"undo": {"namespace": namespace}} | fields)
+
+    def undo_disaster(self, n):
+        return self.undo(n, "disaster")
+
+    def recover_disaster(self, n):
+        body = {"objects": [{"resource": "configmaps", "namespace": "disaster"}], "dryRun": True, "diff": True}
+        return self.send(n, "POST", f"{ROUTES}/recover", body)
+
+    def put(self, n):
+        return self.call("/etcdserverpb.KV/Put", field(1, b"large/%d" % (n % CLIENTS)) + field(2, self.noise[:VALUE_BYTES]))
+
+    def range(self, _):
+        # The last field is a limit of 20 keys.
+        return self.call("/etcdserverpb.KV/Range", prefix(b"large") + bytes([3 << 3, 20]))
+
+    def range_stream(self, _):
+        return self.call("/etcdserverpb.KV/RangeStream", prefix(b"large"), is_stream=True)
+
+    def gateway_range(self, n):
+        body = {"key": base64.b64encode(b"large/").decode(), "range_end": base64.b64encode(b"large0").decode(), "limit": 4}
+        return self.send(n, "POST", "/v3/kv/range", body, url=self.member.endpoint)
+
+    def batch(self, _, count=3):
+        puts = (field(1, b"batch/%d" % index) + field(2, self.noise[:DATA_BYTES]) for index in range(count))
+        return self.call("/keelson.v1.Batch/Txn", b"".join(field(2, field(2, put)) for put in puts))
+
+    def batch_most_bytes(self, n):
+        return self.batch(n, count=64)
+
+    def snapshot(self, _):
+        return self.call("/etcdserverpb.Maintenance/Snapshot", b"", is_stream=True)
+
+    def metric(self, name):
+        """Returns the sum over all labels."""
+        values = re.findall(rf"^{name}(?:{{.*}})? (\S+)$", self.member.etcd("/metrics").content, re.MULTILINE)
+        assert values, name
+        return sum(map(float, values))
+
+
+# A member with 256 MiB serves each of these when it is idle.
+ORDINARY = [
+    Requests.page, Requests.page_of_large_objects, Requests.whole_list, Requests.watch, Requests.get, Requests.patch,
+    Requests.create, Requests.delete_collection, Requests.history, Requests.apply, Requests.undo,
+    Requests.put, Requests.range, Requests.range_stream, Requests.gateway_range, Requests.batch, Requests.snapshot]
+# It may refuse these for good.
+EXTREME = [
+    Requests.apply_most_bytes, Requests.apply_most_objects, Requests.undo_disaster, Requests.recover_disaster,
+    Requests.batch_most_bytes, Requests.create_dense]
+
+
+class Limits(Case):
+    def together(self, requests, kinds):
+        """Sends the requests from all clients, and counts their outcomes. A small write follows each, and must pass."""
+        def send(n):
+            outcome = kinds[n](requests, n)
+            requests.member.create(core("default", "configmaps"), {"metadata": {"generateName": "small-"}})
+            return kinds[n].__name__, outcome
+
+        with ThreadPoolExecutor(CLIENTS) as clients:
+            outcomes = [clients.submit(send, n) for n in range(len(kinds))]
+        self.assertIsNone(requests.member.process.child.poll(), requests.member.process.log.read_text()[-2000:])
+        return Counter(outcome.result() for outcome in outcomes)
+
+    def mix(self, mebibytes):
+        requests = Requests(self, mebibytes)
+        requests.add_everything()
+        generator = random.Random(SEED)
+        kinds = EXTREME + ORDINARY + generator.choices(ORDINARY * 3 + EXTREME, k=REQUESTS)
+        generator.shuffle(kinds)
+        outcomes = self.together(requests, kinds)
+        peak = re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{requests.member.process.child.pid}/status").read_text())[1]
+        print(f"{mebibytes} MiB, peak resident {int(peak) >> 10} MiB: {sorted(outcomes.items())}")
+
+        for n, kind in enumerate(ORDINARY, len(kinds)):
+            until(lambda: requests.metric("keelson_request_memory_bytes") == 0, "the release of all reservations")
+            self.assertEqual(kind(requests, n), SERVED, kind.__name__)
+
+    def test_mix_in_256_mebibytes(self):
+        self.mix(256)
+
+    def test_mix_in_512_mebibytes(self):
+        self.mix(512)
+
+    def test_forty_paged_lists(self):
+        requests = Requests(self, 512)
+        requests.add_releases()
+        self.assertIn(("page", SERVED), self.together(requests, [Requests.page] * CLIENTS))
+
+        names, token = [], ""
+        while token is not None:
+            page = requests.member.get(f"/api/v1/secrets?limit=500&continue={token}")
+            self.assertLess(len(page["items"]), 300)
+            names += [item["metadata"]["name"] for item in page["items"] if item["metadata"]["namespace"] == "releases"]
+            token = page["metadata"].get("continue")
+        self.assertEqual(names, sorted(f"s{n}" for n in range(300)))
+
+    def test_undo_of_a_busy_period(self):
+        requests = Requests(self, 256)
+        requests.add_accident("slip", 1)
+        requests.fill("reports", "configmaps", [requests.config_map("report", 900_000)])
+        requests.deletions["reports"] = requests.deletions["slip"]
+        for n in range(250):
+            requests.member.must("PATCH", core("reports", "configmaps") + "/report", {"data": {"run": str(n)}})
+        self.assertEqual(requests.undo(0, "reports"), TOO_LARGE)
+        self.assertEqual(requests.undo(0, "slip", dryRun=False), SERVED)
+        self.assertEqual(requests.member.status(core("slip", "configmaps") + "/c0"), 200)
+
+
+if __name__ == "__main__":
+    unittest.main()
