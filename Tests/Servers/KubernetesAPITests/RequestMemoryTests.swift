@@ -10,6 +10,12 @@ struct RequestMemoryTests {
   private static let maps = "/api/v1/namespaces/shop/configmaps"
   private static let text = String(repeating: "x", count: 100_000)
 
+  private static func start() async throws -> TestServer {
+    let server = try await TestServer()
+    _ = try await server.text("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
+    return server
+  }
+
   @Test(
     "wait if they are large, while small ones pass",
     arguments: [
@@ -18,7 +24,7 @@ struct RequestMemoryTests {
       ("POST", "/apis/keelson.dev/v1/apply?defaultNamespace=shop", 200),
     ])
   func waiting(method: String, path: String, status: Int) async throws {
-    let server = try await TestServer()
+    let server = try await Self.start()
     try await server.create("large", data: Self.text)
     let memory = server.member.memory
     let others = [MemoryUse.write, .response].map { memory.hold(memory.capacity, for: $0) }
@@ -43,7 +49,7 @@ struct RequestMemoryTests {
 
   @Test("get shorter pages, which still have every object once")
   func pages() async throws {
-    let server = try await TestServer()
+    let server = try await Self.start()
     let names = (10..<40).map { "c\($0)" }
     for name in names { try await server.create(name, data: Self.text) }
     func pages() async throws -> [[String]] {
