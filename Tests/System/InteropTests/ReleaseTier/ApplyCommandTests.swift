@@ -173,7 +173,9 @@ struct ApplyCommandTests {
         ])
       try FileManager.default.createSymbolicLink(
         atPath: root + "/a/loop", withDestinationPath: root)
-      let flat = try await Self.apply(server, "-f", root)
+      let refused = try await Self.apply(server, "-f", root)
+      #expect(refused.errors.contains("subfolders with manifests were not read"))
+      let flat = try await Self.apply(server, "-f", root, "--exclude", "a")
       #expect(flat.output.hasPrefix("configmap/b created\n1 created"))
       let deep = try await Self.apply(server, "-R", "-f", root, "--concurrency", "1")
       #expect(
