@@ -361,7 +361,11 @@ class Paths(Case):
         self.assertEqual(cluster.attempt("kube", "check-access", "-f", self.folder / "top").returncode, 2)
         (self.folder / "top/harmless.json").write_text(json.dumps(named("a", apiVersion="v1", kind="ConfigMap")))
         (self.folder / "top/below/roles.yaml").write_text("")
-        self.assertIn("top/below\n", cluster.attempt("kube", "check-access", "-f", self.folder / "top").stderr)
+        self.assertEqual(cluster.attempt("kube", "check-access", "-f", self.folder / "top").returncode, 0)
+        (self.folder / "top/below/roles.yaml").write_text(Path(files).read_text())
+        unread = cluster.attempt("kube", "check-access", "-f", self.folder / "top")
+        self.assertEqual(unread.returncode, 2)
+        self.assertIn("top/below", unread.stderr)
 
         [run] = json.loads(check("-o", "sarif", accepted=[path]).stdout)["runs"]
         self.assertEqual([(each["ruleId"], each["level"]) for each in run["results"]], [("wildcard", "note")])
