@@ -87,7 +87,7 @@ STEPS = [
     ("", f"{config_map('c', ', data: {k: v}')} > c.yaml\n{APPLY} -f c.yaml --applyset c\n"
          """kubectl patch configmap c -n shop -p '{"data": {"added": "x"}}'\n"""
          f"prints 'removes data.added' {APPLY} -f c.yaml --applyset c --remove-drift"),
-    ("it occurs more than once in the input", f"{APPLY} -f app -f app/a.yaml --applyset app"),
+    ("it occurs more than once in the input", f"{APPLY} -R -f app -f app/a.yaml --applyset app"),
     ("there is no namespace", "kubectl keelson apply -n absent -f app/a.yaml --applyset app"),
     ("has no apply set", "kubectl keelson rollback ap -n shop --yes"),
     ("", "prints app kubectl keelson applyset list -A"),
