@@ -93,6 +93,17 @@ struct KustomizeTests {
     #expect(outcome.builds.isEmpty)
   }
 
+  @Test("a repeated key is an error in a file that Flux applies, and none for Argo CD")
+  func repeatedKey() async throws {
+    let sample = Sample(
+      .kustomize,
+      ["cluster/all.yaml": flux("shop", "shop"), "shop/map.yaml": configMap("a", "k: one, k: two")])
+    #expect(try await sample.check().findings.errors.map(Sample.Outcome.file) == ["shop/map.yaml"])
+
+    sample.write(["cluster/all.yaml": application("shop", "shop")])
+    #expect(try await sample.check().errors.isEmpty)
+  }
+
   @Test(
     "a file with the name of a kustomization is one",
     arguments: ["kustomization.yaml", "kustomization.yml", "Kustomization"])

@@ -49,17 +49,6 @@ struct ManifestInputTests {
     #expect(file.openings.withLock { $0 } == 2)
   }
 
-  @Test("a repeated key is an error only in a file that Flux applies", arguments: [true, false])
-  func repeatedKey(isFlux: Bool) async throws {
-    let file = MemoryFile(manifest("ConfigMap", "a, namespace: team", "data: {k: one, k: two}"))
-    var options = ValidationOptions()
-    options.appliers[file.name] = isFlux ? .flux : .argoCD(syncOptions: [])
-    let findings = try await ManifestValidation(options, now: { 1 }, random: { 2 })
-      .validate([ClusterManifests([file])])
-    #expect(findings.errors.count == (isFlux ? 1 : 0))
-    #expect(findings.warnings.count == (isFlux ? 0 : 1))
-  }
-
   @Test("objects that exceed the memory for them are streamed, with the same plan")
   func overflow() async throws {
     func plan(holding bytesMax: Int) async throws -> (titles: [ByteString], openings: Int) {

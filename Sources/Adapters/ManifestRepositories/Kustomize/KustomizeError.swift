@@ -1,4 +1,5 @@
 internal import KeelsonDocuments
+internal import KeelsonManifests
 internal import KeelsonPrimitives
 
 /// A message of kustomize, reduced to its cause and to the file that has the mistake.
@@ -56,8 +57,27 @@ struct KustomizeError {
     return ByteString(problem.message[start.upperBound...].prefix { $0 != "\"" })
   }
 
-  /// Finds the line for the two most common mistakes.
+  /// Returns the first violation of YAML's own rules in a file, which are stricter than kubectl's.
+  private static func violation(in file: String, of tree: any FileTree) -> BuildPlan.Problem? {
+    guard tree.isFile(file), let source = try? tree.file(at: file).open() else { return nil }
+    var reader = DocumentReader(source)
+    do {
+      while try reader.next() != nil {}
+      return nil
+    } catch {
+      return BuildPlan.Problem(error, in: file)
+    }
+  }
+
+  /// Finds the line for the most common mistakes.
   private mutating func locate(in resources: [String], _ index: FileIndex) {
+    // kustomize meets a repeated key only when it converts an object, and then names no file.
+    if problem.message.contains("already defined at line") {
+      let found = resources.lazy.compactMap { Self.violation(in: $0, of: index.tree) }.first
+      problem = found ?? problem
+      return
+    }
+
     let documents = index.tree.documents(in: problem.file)
     if let name = Self.unknownField(of: problem) {
       var pending = documents[...]
