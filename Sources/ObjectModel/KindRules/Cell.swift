@@ -7,9 +7,10 @@ public typealias CellOf<Object> = @Sendable (_ object: Object, _ context: CellCo
 public typealias Cell = CellOf<Value>
 
 public struct CellContext: Sendable {
-  /// The current time, in seconds since 1970.
-  package var now: Int64
+  /// The current time, in seconds since 1970. It is private, so that `ageLog` sees every use of it.
+  private let now: Int64
   package var isWide: Bool
+  package var ageLog: AgeLog?
 
   /// `isWide` is whether long values are printed in full.
   public init(now: Int64, isWide: Bool) {
@@ -20,7 +21,13 @@ public struct CellContext: Sendable {
   /// Formats the time since a timestamp; `<unknown>` if it is missing.
   package func age(_ time: ByteString?) -> ByteString {
     guard let time, let seconds = Timestamp.seconds(time) else { return "<unknown>" }
-    return Age.text(now - seconds)
+    return age(since: seconds)
+  }
+
+  /// Formats the time since `start`, which is in seconds since 1970.
+  package func age(since start: Int64) -> ByteString {
+    ageLog?.append(start)
+    return Age.text(now - start)
   }
 }
 

@@ -69,6 +69,8 @@ public struct KubernetesAPI: HTTPHandler {
       ("watch_events", reads.events.byteCount),
       ("selector_indexes", reads.selectorIndexes.byteCount),
       ("converted_objects", reads.convertedRecords.byteCount),
+      ("decrypted_objects", reads.decryptedRecords.byteCount),
+      ("table_rows", reads.tableRows.byteCount),
     ]
   }
 

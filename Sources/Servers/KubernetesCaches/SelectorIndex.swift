@@ -5,13 +5,13 @@ internal import KeelsonPrimitives
 internal import KeelsonRequests
 internal import KeelsonSerialization
 
-/// The keys below a prefix, grouped by the value of one label or field.
+/// The keys below a prefix, grouped by one criterion.
 struct SelectorIndex: Sendable {
   /// What is indexed.
   package struct Scope: Hashable, Sendable {
     /// The key prefix of a resource, or of its objects in one namespace.
     let prefix: Bytes
-    let field: SelectorField
+    let criterion: IndexCriterion
   }
 
   /// The approximate memory of an entry, besides its key or value.
@@ -27,9 +27,11 @@ struct SelectorIndex: Sendable {
   private var contents: [Bytes: SelectorField.Content] = [:]
   private(set) var byteCount = 0
 
-  /// Reads all objects of a scope. Returns nil if one cannot be read or if `shouldContinue`, which gets the index's size
+  var keyCount: Int { contents.count }
+
+  /// Reads all objects of a scope. Returns nil if one cannot be read or if `shouldContinue`, which gets the index
   /// so far, returns false. May block on disk I/O and on a KMS plugin.
-  init?(_ scope: Scope, _ store: DecryptingStore, while shouldContinue: (Int) -> Bool) {
+  init?(_ scope: Scope, _ store: DecryptingStore, while shouldContinue: (SelectorIndex) -> Bool) {
     guard var cursor = try? store.raw.cursor(RangeOperation(.prefix(scope.prefix))) else {
       return nil
     }
@@ -40,9 +42,9 @@ struct SelectorIndex: Sendable {
         let records = try? store.decrypted(chunk.records)
       else { return nil }
       for record in records {
-        set(record.withValueSpan(scope.field.content), for: record.key)
+        set(record.withValueSpan(scope.criterion.content), for: record.key)
       }
-      guard shouldContinue(byteCount) else { return nil }
+      guard shouldContinue(self) else { return nil }
       if chunk.summary != nil { return }
     }
   }
@@ -57,7 +59,7 @@ struct SelectorIndex: Sendable {
       let content: SelectorField.Content =
         $0.isTombstone
         ? .absent
-        : store.resident($0)?.withValueSpan(scope.field.content) ?? .undecodable
+        : store.resident($0)?.withValueSpan(scope.criterion.content) ?? .undecodable
       set(content, for: $0.key)
       return true
     }
@@ -67,10 +69,10 @@ struct SelectorIndex: Sendable {
 
   /// Returns a superset of the keys whose objects had one of `values` at a revision. Returns nil if there are more than
   /// `maximum`, or if the index cannot tell.
-  func candidates(for values: SelectorField.Values, at requested: Revision, maximum: Int) -> Set<
-    Bytes
-  >? {
-    guard let groups = groups(with: values, maximum: maximum) else { return nil }
+  func candidates(for values: [Bytes], at requested: Revision, maximum: Int) -> Set<Bytes>? {
+    let groups = (values.map { .value($0) } + [.undecodable]).compactMap { keys[$0] }
+    guard groups.reduce(0, { $0 + $1.count }) <= maximum else { return nil }
+
     var found = groups.dropFirst().reduce(into: groups.first ?? []) { $0.formUnion($1) }
     // An object that has the value at one revision has it at the other, or has changed in between.
     let isComplete = Self.forEachChange(
@@ -81,19 +83,6 @@ struct SelectorIndex: Sendable {
       return found.count <= maximum
     }
     return isComplete ? found : nil
-  }
-
-  /// Returns the keys that may have one of `values`, or nil if there are more than `maximum`.
-  private func groups(with values: SelectorField.Values, maximum: Int) -> [Set<Bytes>]? {
-    switch values {
-    case .oneOf(let values):
-      let groups = (values.map { .value($0) } + [.undecodable]).compactMap { keys[$0] }
-      return groups.reduce(0, { $0 + $1.count }) <= maximum ? groups : nil
-    case .any(let exception):
-      let excluded = exception.map(SelectorField.Content.value) ?? .absent
-      guard contents.count - (keys[excluded]?.count ?? 0) <= maximum else { return nil }
-      return keys.compactMap { $0.key == excluded ? nil : $0.value }
-    }
   }
 
   /// Calls `body` with each record that was written below a prefix. Returns false if some are no longer in memory,

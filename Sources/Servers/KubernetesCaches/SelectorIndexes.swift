@@ -5,7 +5,7 @@ package import KeelsonPrimitives
 package import KeelsonRequests
 internal import Synchronization
 
-/// Builds an index when a list first selects by a label or field, and keeps it while it is used.
+/// Builds an index when a list first uses a label, a field or a selector, and keeps it while it is used.
 ///
 /// Writes do not touch the indexes, which read the store's recent events instead. See docs/adr/0021-selector-indexes.md.
 package final class SelectorIndexes: Sendable {
@@ -71,18 +71,16 @@ package final class SelectorIndexes: Sendable {
     _ selector: ObjectSelector, below prefix: Bytes, isClusterWide: Bool, at revision: Revision,
     maximum: Int, waiter: Waiter?
   ) -> Lookup {
-    var requirements = selector.equalities.map {
-      (field: $0.field, values: SelectorField.Values.oneOf($0.values))
-    }
-    // An index that may select most objects is worth its memory only if a scan must decrypt them.
-    if store.covering(prefix) != nil {
-      requirements += selector.broadRequirements
+    var requirements = selector.equalities.map { (IndexCriterion.field($0.field), $0.values) }
+    // It comes last, because the index of a label or field serves other selectors too.
+    if selector.isWorthOwnIndex {
+      requirements.append((.selector(selector), [IndexCriterion.matching]))
     }
 
     return state.withLock { state in
       var missing: [SelectorIndex.Scope] = []
-      for (field, values) in requirements {
-        let scope = SelectorIndex.Scope(prefix: prefix, field: field)
+      for (criterion, values) in requirements {
+        let scope = SelectorIndex.Scope(prefix: prefix, criterion: criterion)
         state.catchUp(scope)
         guard state.entries[scope]?.index != nil else {
           missing.append(scope)
@@ -103,7 +101,8 @@ package final class SelectorIndexes: Sendable {
         if state.entries[scope] == nil,
           Self.hasRoom(for: scope, isClusterWide: isClusterWide, in: state)
         {
-          startBuild(scope, in: &state)
+          // The index of a selector that matches too many objects would never be used.
+          startBuild(scope, keysMax: scope.criterion.isSelector ? maximum : .max, in: &state)
         }
         if state.entries[scope]?.waiters?.append(waiter) != nil { return .waiting }
       }
@@ -117,14 +116,14 @@ package final class SelectorIndexes: Sendable {
     _ selector: ObjectSelector, below prefix: Bytes, at revision: Revision, maximum: Int
   ) -> Set<Bytes>? {
     guard let (field, values) = selector.equalities.first else { return nil }
-    let scope = SelectorIndex.Scope(prefix: prefix, field: field)
+    let scope = SelectorIndex.Scope(prefix: prefix, criterion: .field(field))
     return state.withLockIfAvailable { state -> Set<Bytes>? in
       guard let position = state.entries.index(forKey: scope),
         let index = state.entries.values[position].index,
         abs(revision.rawValue - index.revision.rawValue) <= maximum
       else { return nil }
       state.entries.values[position].secondsLeft = KubernetesLimits.selectorIndexIdleSeconds
-      return index.candidates(for: .oneOf(values), at: revision, maximum: maximum)
+      return index.candidates(for: values, at: revision, maximum: maximum)
     } ?? nil
   }
 
@@ -132,14 +131,16 @@ package final class SelectorIndexes: Sendable {
   private static func hasRoom(for scope: SelectorIndex.Scope, isClusterWide: Bool, in state: State)
     -> Bool
   {
-    if isClusterWide, !scope.field.isLabel { return true }
-    return state.entries.count < KubernetesLimits.selectorIndexes
-      && state.entries.keys.count { $0.prefix == scope.prefix }
-        < KubernetesLimits.selectorIndexesOfOnePrefix
+    if isClusterWide, case .field(let field) = scope.criterion, !field.isLabel { return true }
+
+    // Nor may whole selectors, of which there are far more, crowd out labels.
+    let rivals = state.entries.keys.filter { $0.criterion.isSelector == scope.criterion.isSelector }
+    return rivals.count < KubernetesLimits.selectorIndexes
+      && rivals.count { $0.prefix == scope.prefix } < KubernetesLimits.selectorIndexesOfOnePrefix
   }
 
-  private func startBuild(_ scope: SelectorIndex.Scope, in state: inout State) {
-    guard readers.submit(isLong: true, { self.build(scope) }) else { return }
+  private func startBuild(_ scope: SelectorIndex.Scope, keysMax: Int, in state: inout State) {
+    guard readers.submit(isLong: true, { self.build(scope, keysMax: keysMax) }) else { return }
     state.entries[scope] = Entry(waiters: [])
     if state.isMaintained { return }
     state.isMaintained = true
@@ -148,9 +149,11 @@ package final class SelectorIndexes: Sendable {
     }
   }
 
-  private func build(_ scope: SelectorIndex.Scope) {
+  private func build(_ scope: SelectorIndex.Scope, keysMax: Int) {
     let room = maxBytes - state.withLock { $0.byteCount }
-    let index = SelectorIndex(scope, store) { $0 <= room && !isStopping() }
+    let index = SelectorIndex(scope, store) {
+      $0.byteCount <= room && $0.keyCount <= keysMax && !isStopping()
+    }
     var entry = Entry(index: index)
     if index == nil { entry.secondsLeft = Self.retrySeconds }
     let previous = state.withLock { [entry] in $0.entries.updateValue(entry, forKey: scope) }

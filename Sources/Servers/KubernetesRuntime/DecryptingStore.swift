@@ -14,6 +14,8 @@ public struct DecryptingStore: Sendable {
   package let encryption: StorageEncryption
   /// If it is set, objects also get the defaults that they lack. Only records of `raw` may then be passed in.
   package private(set) var defaulter: RecordDefaulter?
+  /// If it is set, it keeps records that were decrypted.
+  private var clearText: ListCache<Record>?
 
   public init(_ store: Store, _ encryption: StorageEncryption = StorageEncryption()) {
     (raw, self.encryption) = (store, encryption)
@@ -23,6 +25,13 @@ public struct DecryptingStore: Sendable {
   package func defaulting(with defaulter: RecordDefaulter) -> DecryptingStore {
     var store = self
     store.defaulter = defaulter
+    return store
+  }
+
+  /// Returns the store for lists, which decrypts a record only if a cache lacks it.
+  package func caching(in cache: ListCache<Record>) -> DecryptingStore {
+    var store = self
+    store.clearText = cache
     return store
   }
 
@@ -74,9 +83,20 @@ public struct DecryptingStore: Sendable {
   }
 
   package func decrypted(_ record: Record, mayBlock: Bool = true) throws(APIError) -> Record {
-    var record = record
-    if let keys = encryption.keys { record = try record.decrypted(with: keys, mayBlock: mayBlock) }
+    let record = try inClearText(record, mayBlock: mayBlock)
     return defaulter?.completed(record) ?? record
+  }
+
+  private func inClearText(_ record: Record, mayBlock: Bool) throws(APIError) -> Record {
+    // What a removed key has decrypted must not be served. The generation is read before the keys, so that an entry
+    // never has a newer one than its keys.
+    let entry = ListCache<Record>.Key(record.revision, variant: encryption.generation)
+    guard let keys = encryption.keys, record.mayChange(with: keys) else { return record }
+    if let cached = clearText?[entry] { return cached }
+
+    let decrypted = try record.decrypted(with: keys, mayBlock: mayBlock)
+    clearText?.insert(decrypted, byteCount: decrypted.byteCount, for: entry)
+    return decrypted
   }
 
   /// Returns whether reading a record includes decoding it, to apply its defaults.
@@ -98,10 +118,11 @@ public struct DecryptingStore: Sendable {
 }
 
 extension Record {
+  fileprivate func mayChange(with keys: EncryptionKeys) -> Bool {
+    !isTombstone && withValueSpan(keys.mayChange)
+  }
+
   fileprivate func decrypted(with keys: EncryptionKeys, mayBlock: Bool) throws(APIError) -> Record {
-    guard !isTombstone,
-      unsafe withValue({ unsafe keys.mayChange($0.assumingMemoryBound(to: UInt8.self).span) })
-    else { return self }
     let key = key
     do throws(EncryptionError) {
       return replacing(key: key, value: try keys.decrypt(value, at: key, mayBlock: mayBlock).value)

@@ -37,10 +37,15 @@ public enum KubernetesLimits {
   /// The maximum stored size of the objects in one page, reduced when memory is short. The rest follows in further
   /// pages.
   public static let listPageBytes = 32 * 1024 * 1024
-  /// The maximum number of selector indexes. Further selectors scan, except field selectors across
-  /// all namespaces.
+  /// The size of the cache of table rows, and of that of decrypted objects, reduced on low-memory hosts. At the
+  /// limit, lists encode and decrypt the other objects each time.
+  public static let listCacheBytes = 32 * 1024 * 1024
+  /// How long these caches keep an entry, at most.
+  public static let listCacheSeconds = 300
+  /// The maximum number of indexes of a label or field, and of those of a whole selector. Further selectors scan,
+  /// except field selectors across all namespaces.
   public static let selectorIndexes = 64
-  /// The maximum number of selector indexes for one resource, or for one of its namespaces.
+  /// The same for one resource, or for one of its namespaces.
   public static let selectorIndexesOfOnePrefix = 8
   /// How long an unused selector index is kept. After that, the next list builds it again.
   public static let selectorIndexIdleSeconds = 3_600

@@ -1,6 +1,5 @@
 import Foundation
 import KeelsonAPIMachinery
-import KeelsonEncryption
 import KeelsonMVCC
 import KeelsonMember
 import KeelsonPrimitives
@@ -43,6 +42,8 @@ struct SelectorIndexTests {
   private static let prefix = Bytes("/registry/pods/".utf8)
   /// One namespace is large enough for its own indexes, and the other is not.
   private static let names = (0..<1_500).map { "\($0 < 1_300 ? "big" : "small")/p\($0)" }
+  /// The label values of a third of the pods.
+  private static let rareApps = (10..<30).map { "a\($0)" }
 
   private static func name(of object: [String: Any]) -> String {
     let metadata = object["metadata"] as? [String: Any] ?? [:]
@@ -129,6 +130,17 @@ struct SelectorIndexTests {
       (
         "fieldSelector=metadata.namespace%3Dbig,spec.nodeName%3D\(one.node)",
         { $0.hasPrefix("big/") && $1.node == one.node }
+      ),
+      ("labelSelector=!app", { $1.app == nil }),
+      ("labelSelector=app", { $1.app != nil }),
+      ("labelSelector=app!%3Dcommon", { $1.app != "common" }),
+      (
+        "labelSelector=app+notin+(common,\(Self.rareApps.joined(separator: ",")))",
+        { $1.app != "common" && !Self.rareApps.contains($1.app ?? "") }
+      ),
+      (
+        "labelSelector=!app&fieldSelector=spec.nodeName!%3D\(one.node)",
+        { $1.app == nil && $1.node != one.node }
       ),
       ("fieldSelector=metadata.namespace%3Dsmall", { key, _ in key.hasPrefix("small/") }),
       ("fieldSelector=metadata.name%3D\(name)", { key, _ in key.hasSuffix("/" + name) }),
@@ -283,54 +295,53 @@ struct SelectorIndexTests {
     await server.stop()
   }
 
-  @Test("serve a bare label and != only if the objects are encrypted, with the keys of a scan")
-  func broadRequirements() async throws {
-    let file = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)
-    let configuration = """
-      apiVersion: apiserver.config.k8s.io/v1
-      kind: EncryptionConfiguration
-      resources:
-      - resources: [pods]
-        providers:
-        - aesgcm: {keys: [{name: a, secret: MDEyMzQ1Njc4OWFiY2RlZg==}]}
-        - identity: {}
-      """
-    try Data(configuration.utf8).write(to: file)
-    defer { try? FileManager.default.removeItem(at: file) }
-
+  @Test("serve any selector that matches few objects, with the keys of a scan")
+  func wholeSelectors() async throws {
     let server = try await TestServer()
-    let store = DecryptingStore(
-      server.member.store, try StorageEncryption(path: ByteString(file.path)))
-    let indexes = SelectorIndexes(store, server.api.context.readers) { false }
+    let indexes = server.api.context.reads.selectorIndexes
     func lookUp(_ query: String) async throws -> SelectorIndexes.Lookup {
       try await Self.lookUp(in: indexes, of: server, query: query)
     }
 
     var random = SeededGenerator(seed: 5)
     let names = (0..<200).map { "default/p\($0)" }
-    var pods = Dictionary(uniqueKeysWithValues: names.map { ($0, Pod(node: "n1")) })
+    let usual = Pod(node: "n1", app: "common")
+    var pods = Dictionary(uniqueKeysWithValues: names.map { ($0, usual) })
     func scan(_ selects: (Pod) -> Bool) -> SelectorIndexes.Lookup {
       .candidates(Set(pods.filter { selects($1) }.keys.map { Self.prefix + Bytes($0.utf8) }))
     }
+    let selectors: [(query: String, selects: (Pod) -> Bool)] = [
+      ("labelSelector=!app", { $0.app == nil }),
+      ("labelSelector=app!%3Dcommon", { $0.app != "common" }),
+      ("labelSelector=app,app+notin+(common,a7)", { ![nil, "common", "a7"].contains($0.app) }),
+      ("fieldSelector=spec.nodeName!%3Dn1", { $0.node != "n1" }),
+      // The equality alone matches too many objects.
+      (
+        "labelSelector=app%3Dcommon&fieldSelector=spec.nodeName!%3Dn1",
+        { $0.app == "common" && $0.node != "n1" }
+      ),
+    ]
+
     try await Self.write(pods, to: server)
     for _ in 0..<8 {
       var changes: [String: Pod?] = [:]
       for name in names.prefix(40).shuffled(using: &random).prefix(20) {
-        let choices = [nil, Pod(node: "n1"), Pod(node: "", app: ""), Self.randomPod(&random)]
+        let choices = [
+          nil, usual, Pod(node: "n1"), Pod(node: "", app: ""), Self.randomPod(&random),
+        ]
         pods[name] = choices[Int.random(in: choices.indices, using: &random)]
         changes.updateValue(pods[name], forKey: name)
       }
       try await Self.write(changes, to: server)
-      #expect(try await lookUp("labelSelector=app") == scan { $0.app != nil })
-      #expect(try await lookUp("fieldSelector=spec.nodeName!%3Dn1") == scan { $0.node != "n1" })
+      for (query, selects) in selectors {
+        #expect(try await lookUp(query) == scan(selects), "\(query)")
+      }
     }
 
-    // These select too many objects, or those that lack the label.
+    // A selector that matches too many objects gets no memory.
+    let byteCount = indexes.byteCount
     #expect(try await lookUp("fieldSelector=spec.nodeName!%3Dn2") == .unavailable)
-    #expect(try await lookUp("labelSelector=app!%3Dcommon") == .unavailable)
-    let plain = server.api.context.reads.selectorIndexes
-    #expect(
-      try await Self.lookUp(in: plain, of: server, query: "labelSelector=app") == .unavailable)
+    #expect(indexes.byteCount == byteCount)
     await server.stop()
   }
 
@@ -342,12 +353,13 @@ struct SelectorIndexTests {
     let selector = try ListOptions(
       QueryParameters("labelSelector=app%3Da7"), .builtIn("pods"), version: "v1"
     ).selector
-    let scope = SelectorIndex.Scope(prefix: Self.prefix, field: selector.equalities[0].field)
+    let scope = SelectorIndex.Scope(
+      prefix: Self.prefix, criterion: .field(selector.equalities[0].field))
     var index = try #require(SelectorIndex(scope, server.api.context.store) { _ in true })
     let (store, built) = (server.member.store, server.member.store.currentRevision)
     try await Self.write(["big/late": Pod(node: "n1", app: "a7")], to: server)
     let found = index.candidates(
-      for: .oneOf([Bytes("a7".utf8)]), at: store.currentRevision, maximum: 100)
+      for: [Bytes("a7".utf8)], at: store.currentRevision, maximum: 100)
     #expect(found?.contains(Self.prefix + "big/late".utf8) == true)
 
     let filler = String(repeating: "x", count: 1_000_000)
@@ -355,14 +367,14 @@ struct SelectorIndexTests {
       try await server.put("/filler", filler)
     }
     #expect(
-      index.candidates(for: .oneOf([Bytes("a7".utf8)]), at: store.currentRevision, maximum: 100)
+      index.candidates(for: [Bytes("a7".utf8)], at: store.currentRevision, maximum: 100)
         == nil)
     let isCurrent = index.catchUp()
     #expect(!isCurrent)
     await server.stop()
   }
 
-  @Test("are bounded in memory and number, and labels leave room for a field")
+  @Test("are bounded in memory and number, and each kind leaves room for the others")
   func bounds() async throws {
     var random = SeededGenerator(seed: 3)
     let server = try await TestServer()
@@ -371,13 +383,15 @@ struct SelectorIndexTests {
     let small = SelectorIndexes(context.store, context.readers, maxBytes: 10_000) { false }
     #expect(try await Self.lookUp(in: small, of: server) == .unavailable)
 
-    for number in 0...KubernetesLimits.selectorIndexesOfOnePrefix {
-      let found = try await Self.lookUp(
-        in: context.reads.selectorIndexes, of: server, query: "labelSelector=l\(number)%3Dv")
-      #expect(
-        found
-          == (number < KubernetesLimits.selectorIndexesOfOnePrefix ? .candidates([]) : .unavailable)
-      )
+    // Whole selectors and labels are counted apart.
+    for requirement in ["", "%3Dv"] {
+      for number in 0...KubernetesLimits.selectorIndexesOfOnePrefix {
+        let found = try await Self.lookUp(
+          in: context.reads.selectorIndexes, of: server,
+          query: "labelSelector=l\(number)" + requirement)
+        let hasRoom = number < KubernetesLimits.selectorIndexesOfOnePrefix
+        #expect(found == (hasRoom ? .candidates([]) : .unavailable))
+      }
     }
     #expect(
       try await Self.lookUp(in: context.reads.selectorIndexes, of: server)

@@ -91,6 +91,16 @@ public struct ListResponse: Sendable {
     }
   }
 
+  /// Appends a row that an encoder with the same `rowVariant` has encoded.
+  package mutating func append(_ row: TableRow, to output: inout Bytes) {
+    guard let table = writer.table else { fatalError("only a table has rows") }
+    if !isEmpty {
+      output.append(UInt8(ascii: ","))
+    }
+    row.append(in: table.context, to: &output)
+    isEmpty = false
+  }
+
   private mutating func append(
     _ record: StoredRecord, to output: inout Bytes
   ) throws(APIError) {

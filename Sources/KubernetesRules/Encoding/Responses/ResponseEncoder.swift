@@ -100,17 +100,7 @@ public struct ResponseEncoder: Sendable {
     case .whole: try appendWhole(record, includesTypeMeta: includesTypeMeta, to: &output)
     case .metadata(let apiVersion), .metadataList(let apiVersion):
       try appendMetadata(record, apiVersion: apiVersion, to: &output)
-    case .table(let apiVersion):
-      output.append(contentsOf: #"{"cells":"#.utf8)
-      let object = try record.object(type, in: self.apiVersion, readAs: table?.decode(record))
-      table?.appendCells(object, to: &output)
-      output.append(contentsOf: #","object":"#.utf8)
-      switch form.rowObject {
-      case .none: output.append(contentsOf: "null".utf8)
-      case .metadata: try appendMetadata(record, apiVersion: apiVersion, to: &output)
-      case .whole: try appendWhole(record, includesTypeMeta: true, to: &output)
-      }
-      output.append(UInt8(ascii: "}"))
+    case .table: try appendRow(record, to: &output)
     }
   }
 

@@ -11,16 +11,9 @@ extension ResponseFormat {
     if encoding == .protobuf, let encoded = try? ObjectCodec.encode(object, as: .protobuf) {
       return encoded.bytes
     }
-    let kind = GroupVersionKind(
-      apiVersion: object["apiVersion"]?.string ?? "", kind: object["kind"]?.string ?? "")
-    var output: Bytes = []
-    if let typeIndex = Schema.kubernetes.type(kind)?.builtInIndex {
-      var text = TextBuffer(capacity: 4_096)
-      ValueJSON.appendObject(object, typeIndex, includesTypeMeta: true, to: &text)
-      output = text.bytes
-    } else {
-      output = object.goJSON
-    }
+    var text = TextBuffer(capacity: 4_096)
+    ValueJSON.appendObject(object, to: &text)
+    var output = text.bytes
     finish(&output)
     return output
   }

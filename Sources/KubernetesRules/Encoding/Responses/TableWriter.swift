@@ -7,7 +7,7 @@ internal import KeelsonSerialization
 /// Encodes the column definitions and the cells of a `Table` response.
 struct TableWriter: Sendable {
   private let columns: [(column: ResourceColumn, cell: Cell, path: JSONPath?)]
-  private let context: CellContext
+  let context: CellContext
   private let isCustom: Bool
   /// What the cells read of an object that is stored as JSON, or else the kind's storage format.
   private let projection: JSONProjection?
@@ -67,21 +67,42 @@ struct TableWriter: Sendable {
   }
 
   /// Appends the cells of an object's row, and its conditions if it has any.
-  func appendCells(_ object: Value, to output: inout Bytes) {
+  /// - Returns: the cells that are ages. Nil if the others could differ in a later response.
+  @discardableResult
+  func appendCells(_ object: Value, to output: inout Bytes) -> [TableRow.AgeCell]? {
+    let log = AgeLog()
+    var logging = context
+    logging.ageLog = log
+    var ages: [TableRow.AgeCell]? = []
+
     output.append(UInt8(ascii: "["))
     // Each column of a CRD can repeat the whole object. Cells beyond the budget are empty.
     WorkBudget.presenting {
       for (index, (column, cell, path)) in columns.enumerated() {
         if index > 0 { output.append(UInt8(ascii: ",")) }
-        let text = WorkBudget.spend(steps: 50) ? cell(object, context) : ""
+        let text = WorkBudget.spend(steps: 50) ? cell(object, logging) : ""
         // The cell of a missing field is empty too, but becomes null.
         let isEmptyString =
           text.isEmpty && column.kind == .string && !WorkBudget.isExceeded
           && (try? path?.find(object).first?.first) == Value.string("")
+        let offset = output.count
         output.append(contentsOf: (isEmptyString ? .string("") : value(text, column)).goJSON)
+
+        let starts = log.take()
+        if starts.count == 1, text == context.age(since: starts[0]) {
+          ages?.append(TableRow.AgeCell(range: offset..<output.count, start: starts[0]))
+        } else if !starts.isEmpty || WorkBudget.isExceeded {
+          ages = nil
+        }
       }
     }
     output.append(UInt8(ascii: "]"))
+
+    appendConditions(object, to: &output)
+    return ages
+  }
+
+  private func appendConditions(_ object: Value, to output: inout Bytes) {
     guard marksCompletedRows, let phase = object[path: "status", "phase"]?.string,
       ["Failed", "Succeeded"].contains(phase)
     else { return }

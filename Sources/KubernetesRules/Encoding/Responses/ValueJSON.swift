@@ -6,6 +6,19 @@ internal import KeelsonPrimitives
 ///
 /// This is the slow path. `MessageJSON` transcodes stored protobuf directly.
 public enum ValueJSON {
+  /// Appends an object of any kind, with `kind` and `apiVersion`.
+  /// - Parameter cache: provides and receives the JSON of a built-in object's fields.
+  package static func appendObject(
+    _ object: Value, cache: FieldJSONCache? = nil, to output: inout TextBuffer
+  ) {
+    let kind = GroupVersionKind(
+      apiVersion: object["apiVersion"]?.string ?? "", kind: object["kind"]?.string ?? "")
+    guard let typeIndex = Schema.kubernetes.type(kind)?.builtInIndex, let members = object.object
+    else { return output.appendGoJSON(object) }
+
+    append(members, typeIndex, includesTypeMeta: true, cache: cache, to: &output)
+  }
+
   /// Appends an object of a built-in type, which is given by its index in the schema.
   /// - Parameter includesTypeMeta: whether to write `kind` and `apiVersion`, which list items omit.
   /// - Parameter revision: the `resourceVersion` to set, or nil to keep the object's own.
@@ -25,7 +38,8 @@ public enum ValueJSON {
   }
 
   private static func append(
-    _ object: Value.Object, _ typeIndex: Int, includesTypeMeta: Bool, to output: inout TextBuffer
+    _ object: Value.Object, _ typeIndex: Int, includesTypeMeta: Bool, cache: FieldJSONCache? = nil,
+    to output: inout TextBuffer
   ) {
     let layout = ResponseLayout.kubernetes
     let structure = layout.structures[typeIndex]
@@ -37,7 +51,11 @@ public enum ValueJSON {
         !field.isOmitted(value, layout.types[fieldIndex])
       {
         layout.appendLabel(fieldIndex, to: &output)
-        append(value, layout.types[fieldIndex], isOfList: structure.isList, to: &output)
+        if let cache {
+          append(value, inField: fieldIndex, isOfList: structure.isList, cache, to: &output)
+        } else {
+          append(value, layout.types[fieldIndex], isOfList: structure.isList, to: &output)
+        }
         output.append(UInt8(ascii: ","))
         continue
       }
@@ -51,6 +69,28 @@ public enum ValueJSON {
       }
     }
     close(UInt8(ascii: "}"), &output)
+  }
+
+  /// Appends the value of a field, from the cache if it is there.
+  private static func append(
+    _ value: Value, inField fieldIndex: Int, isOfList: Bool, _ cache: FieldJSONCache,
+    to output: inout TextBuffer
+  ) {
+    let layout = ResponseLayout.kubernetes
+    let type = layout.types[fieldIndex]
+
+    // Metadata is cached field by field, because a new label leaves the large `managedFields` unchanged.
+    if layout.names[fieldIndex] == "metadata", case .structure(let metadata) = type,
+      let typeIndex = metadata.builtInIndex, let object = value.object
+    {
+      return append(object, typeIndex, includesTypeMeta: false, cache: cache, to: &output)
+    }
+    if value.object == nil, value.elements == nil { return append(value, type, to: &output) }
+    if let json = cache.json(of: value, inField: fieldIndex) { return output.append(json) }
+
+    let start = output.count
+    append(value, type, isOfList: isOfList, to: &output)
+    output.withSpan { cache.insert($0.copy(start..<$0.count), of: value, inField: fieldIndex) }
   }
 
   private static func close(_ bracket: UInt8, _ output: inout TextBuffer) {
@@ -97,7 +137,7 @@ public enum ValueJSON {
       if let typeIndex = type.builtInIndex {
         append(object, typeIndex, includesTypeMeta: type.kind != nil && !isOfList, to: &output)
       } else {
-        output.append(value.goJSON)
+        output.appendGoJSON(value)
       }
     case (.list(let element), .array(let elements)):
       output.append(UInt8(ascii: "["))
@@ -117,7 +157,7 @@ public enum ValueJSON {
       close(UInt8(ascii: "}"), &output)
     case (.either(let first, _), .object): append(value, first, to: &output)
     case (.either(_, let second), _): append(value, second, to: &output)
-    default: output.append(value.goJSON)
+    default: output.appendGoJSON(value)
     }
   }
 }

@@ -116,6 +116,14 @@ public struct ObjectSelector: Hashable, Sendable {
     projection = decoder.projection(of: labelPaths + self.fields.flatMap(\.field.definition.paths))
   }
 
+  /// Hashing the decoder, with its schema, would cost more than the lookups that it serves.
+  package func hashRequirements(into hasher: inout Hasher) {
+    hasher.combine(labels)
+    for requirement in fields {
+      hasher.combine(requirement.term)
+    }
+  }
+
   public var selectsAll: Bool { labels.requirements.isEmpty && fields.isEmpty }
 
   /// The name that the selector requires in `metadata.name`; nil if it requires none.

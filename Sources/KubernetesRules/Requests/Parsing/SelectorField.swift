@@ -20,12 +20,6 @@ public struct SelectorField: Hashable, Sendable {
     case undecodable
   }
 
-  /// The values that fulfill a requirement. An object that lacks the label has none of them.
-  package enum Values: Sendable {
-    case oneOf([Bytes])
-    case any(except: Bytes?)
-  }
-
   let location: Location
   let decoder: ObjectSelector.Decoder
   let projection: JSONProjection?
@@ -77,18 +71,18 @@ extension ObjectSelector {
     return found
   }
 
-  /// The requirements `label` and `field!=value`. An index can serve them too, but most objects often fulfill them.
-  package var broadRequirements: [(field: SelectorField, values: SelectorField.Values)] {
-    var found: [(field: SelectorField, values: SelectorField.Values)] = []
-    for case .exists(let key) in labels.requirements {
-      found.append((field(at: .label(key), [Self.labelsPath + [key]]), .any(except: nil)))
-    }
-    for requirement in fields where !requirement.term.isEqual && isIndexable(requirement.field) {
-      let tested = field(at: .field(requirement.field), requirement.field.definition.paths)
-      found.append((tested, .any(except: Bytes(requirement.term.value.utf8))))
-    }
-    return found
+  /// Whether the set of all matching objects can serve a list that no index of an equality serves.
+  package var isWorthOwnIndex: Bool {
+    // A webhook may change what is selected, and a long selector would be slow to test at each change.
+    let valueCount = labels.requirements.reduce(fields.count) { $0 + max(1, $1.values.count) }
+    guard decoder.webhookTarget == nil, valueCount <= Self.indexedValuesMax else { return false }
+
+    // The key range already selects a single namespace.
+    let count = labels.requirements.count + fields.count - (singleNamespace == nil ? 0 : 1)
+    return count > 1 || count == 1 && equalities.isEmpty
   }
+
+  private static let indexedValuesMax = 32
 
   private func isIndexable(_ field: Field) -> Bool {
     let paths = field.definition.paths
@@ -104,5 +98,14 @@ extension ObjectSelector {
     let paths = decoder.webhookTarget == nil ? paths : paths + [["apiVersion"]]
     return SelectorField(
       location: location, decoder: decoder, projection: decoder.projection(of: paths))
+  }
+}
+
+extension LabelSelector.Requirement {
+  fileprivate var values: [ByteString] {
+    switch self {
+    case .isOneOf(_, let values), .isNoneOf(_, let values): values
+    case .exists, .isAbsent, .isGreater, .isLess: []
+    }
   }
 }

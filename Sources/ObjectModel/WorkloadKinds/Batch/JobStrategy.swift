@@ -180,7 +180,8 @@ extension JobStrategy: TableStrategy {
       },
       "Duration": { job, context in
         guard let start = Timestamp.seconds(job.status.startTime ?? "") else { return "" }
-        return Age.text((Timestamp.seconds(job.status.completionTime ?? "") ?? context.now) - start)
+        let end = Timestamp.seconds(job.status.completionTime ?? "")
+        return end.map { Age.text($0 - start) } ?? context.age(since: start)
       },
     ]
     return Cells.joined(own) { ($0.spec.template, $0.spec.selector) }

@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonEncoding
 internal import KeelsonHTTPServer
 internal import KeelsonKubernetesCaches
 internal import KeelsonKubernetesMetrics
@@ -18,6 +19,8 @@ final class ReadContext: Sendable {
   let streams: OpenStreams
   let events = EncodedEventCache()
   let convertedRecords = ConvertedRecordCache()
+  let decryptedRecords = ListCache<Record>()
+  let tableRows = ListCache<TableRow>()
   /// One group of watches for each event loop.
   let watchGroups = PerLoop { loop in
     // Count each event as 8 µs of the time slice, because writing it to one client takes several microseconds.

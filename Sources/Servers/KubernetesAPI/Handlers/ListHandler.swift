@@ -117,14 +117,19 @@ final class ListHandler: Sendable {
 
   private func send(_ records: ListSource, count: Int) throws(APIError) {
     try call.checkCRD()
-    let isSkimmed = writer.metadataVersion != nil || !options.selector.selectsAll
+    // A conversion webhook need not return the same object each time.
+    let rows = converter == nil ? CachedRows(context.tableRows, writer) : nil
+    // The columns of a CRD can be slow to compute, so their batches stay small.
+    let hasCheapRows = rows != nil && !writer.type.isCustom
+    let isSkimmed = writer.metadataVersion != nil || hasCheapRows || !options.selector.selectsAll
     let source = RecordSource(records, converter, isSkimmed: isSkimmed)
     if options.limit > 0 {
       let page = PageChunks(
-        source, count: count, options, prefix: prefix, writer, in: context.member.memory)
+        source, count: count, options, prefix: prefix, writer, rows: rows, in: context.member.memory
+      )
       ChunkedResponse(call, page, isLong: hasLongPage).start()
     } else {
-      ChunkedResponse(call, ListChunks(source, options.selector, writer)).start()
+      ChunkedResponse(call, ListChunks(source, options.selector, writer, rows: rows)).start()
     }
   }
 

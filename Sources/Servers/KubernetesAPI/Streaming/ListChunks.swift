@@ -24,11 +24,13 @@ struct ListChunks: ResponseChunks {
   /// The encoded size of the other items.
   private var byteCount = 0
   private let page: ListPage?
+  private let rows: CachedRows?
 
   init(
     _ source: RecordSource, _ selector: ObjectSelector?, _ writer: ResponseEncoder,
-    page: ListPage? = nil
+    page: ListPage? = nil, rows: CachedRows? = nil
   ) {
+    self.rows = rows
     (self.source, self.page) = (source, page)
     self.selector = selector?.selectsAll == true ? nil : selector
     self.writer = writer
@@ -72,12 +74,14 @@ struct ListChunks: ResponseChunks {
     let isCopied = isProtobuf && selector == nil && writer.metadataVersion == nil
     for record in records {
       let isFull = chunk.count >= ChunkLimits.fullBytes || pendingBytes >= ChunkLimits.bytes
-      if isFull, isCustom || source.isSkimmed { break }
+      if isFull, isCustom || source.isSkimmed || rows != nil { break }
       records.prefetch(at: count + 2, bytes: isCopied ? 4_096 : 256)
       count += 1
       guard selector?.matches(record) ?? true else { continue }
       if isProtobuf {
         try writer.appendItem(record, to: &chunk)
+      } else if let rows {
+        list.append(try rows.row(of: record), to: &chunk)
       } else if isCustom {
         // A CRD's defaults and columns can make each item far larger than its record.
         try list.append([StoredRecord(record, for: writer)], to: &chunk)
@@ -153,6 +157,7 @@ extension [Record] {
 /// Encodes one page of a paginated list. It selects all records first, because the continue token precedes the items.
 struct PageChunks: ResponseChunks {
   private let writer: ResponseEncoder
+  private let rows: CachedRows?
   private let options: ListOptions
   private let prefix: Bytes
   private let limit: Int
@@ -170,7 +175,7 @@ struct PageChunks: ResponseChunks {
 
   init(
     _ source: RecordSource, count: Int, _ options: ListOptions, prefix: Bytes,
-    _ writer: ResponseEncoder, in budget: MemoryBudget
+    _ writer: ResponseEncoder, rows: CachedRows?, in budget: MemoryBudget
   ) {
     memory = MemoryReservation(for: .response, in: budget)
     bytesMax = min(KubernetesLimits.listPageBytes, budget.capacity / 16)
@@ -179,6 +184,7 @@ struct PageChunks: ResponseChunks {
     self.options = options
     self.prefix = prefix
     self.writer = writer
+    self.rows = rows
     limit = Int(min(options.limit, KubernetesLimits.listPageObjects))
   }
 
@@ -221,7 +227,7 @@ struct PageChunks: ResponseChunks {
       page.remaining = remaining
     }
     let selected = RecordSource(.records(records[...], at: source.revision), nil)
-    encoder = ListChunks(selected, nil, writer, page: page)
+    encoder = ListChunks(selected, nil, writer, page: page, rows: rows)
     return try appendNext(to: &chunk)
   }
 }

@@ -47,7 +47,7 @@ struct ListQuery: Sendable {
     at revision: Revision, showing visibility: Visibility?, in context: ReadContext,
     retry: SelectorIndexes.Waiter?
   ) throws(APIError) -> (records: ListSource, count: Int)? {
-    let store = context.store
+    let store = context.store.caching(in: context.decryptedRecords)
     let indexed = revision == .zero ? store.raw.currentRevision : revision
     if let visible = VisibleKeys(visibility, of: type) {
       return try open(visible.ranges(in: keys), at: indexed, in: store)

@@ -109,7 +109,8 @@ struct ReadShortcutTests {
     )
     let crd = Samples.definition.with(path: ["spec", "conversion"], conversion)
     let type = try #require(ResourceType(crd: crd))
-    let selector = try ListOptions(QueryParameters("labelSelector=a"), type, version: "v1").selector
+    let query = QueryParameters("labelSelector=a=")
+    let selector = try ListOptions(query, type, version: "v1").selector
     let cases: [(version: ByteString, labels: ByteString, content: SelectorField.Content)] = [
       ("v1", #"{"a":""}"#, .value([])), ("v1", #"{"b":""}"#, .absent),
       ("v1", #"{"a":1}"#, .undecodable), ("v2", #"{"b":""}"#, .undecodable),
@@ -118,11 +119,55 @@ struct ReadShortcutTests {
       let object = json(
         #"{"apiVersion":"shop.example/\#(version)","metadata":{"labels":\#(labels)}}"#)
       let value = object.json
-      let found = selector.broadRequirements[0].field.content(of: value.span)
+      let found = selector.equalities[0].field.content(of: value.span)
       let matches = selector.matches(stored: value.span)
       #expect(found == content)
       #expect(matches == selector.matches(object))
     }
+  }
+
+  /// Compares a row that is used again later with one that is encoded then.
+  private static func compareLaterRows(
+    of record: StoredRecord, _ first: ResponseEncoder, version: ByteString, _ comment: Comment
+  ) throws {
+    let row = try first.row(of: record)
+    for now: Int64 in row.isReusable ? [0, 1_893_456_100, 1_900_000_000, 4_000_000_000] : [0] {
+      let writer = ResponseEncoder(first.type, version: version, form: first.form, now: now)
+      var (reused, encoded) = (Bytes(), Bytes())
+      row.append(in: try #require(writer.table).context, to: &reused)
+      try writer.appendRow(record, to: &encoded)
+      #expect(text(reused) == text(encoded), comment)
+    }
+  }
+
+  @Test("use a row again only if each cell that depends on the time is just an age")
+  func reusableRows() throws {
+    var form = ResponseFormat(.json)
+    form.shape = .table(apiVersion: Self.meta)
+    let writer = ResponseEncoder(Samples.type("pods"), version: "v1", form: form, now: 0)
+    let pod = json(Samples.pod)
+      .with(path: ["metadata", "creationTimestamp"], "2030-01-01T00:00:00Z")
+    let record = try Samples.record(pod.jsonText)
+    #expect(try writer.row(of: record).ages?.count == 1)
+    try Self.compareLaterRows(of: record, writer, version: "v1", "a pod")
+
+    let status = json(
+      #"""
+      {"containerStatuses":[{"name":"c","restartCount":1,
+       "lastState":{"terminated":{"finishedAt":"2030-01-01T00:00:00Z"}}}]}
+      """#)
+    let restarted = try Samples.record(pod.with("status", status).jsonText)
+    #expect(try !writer.row(of: restarted).isReusable)
+  }
+
+  @Test("do not use a row again with other columns or another schema")
+  func rowVariants() throws {
+    var form = ResponseFormat(.json)
+    form.shape = .table(apiVersion: Self.meta)
+    let variants = try Self.gadgetTypes().map {
+      ResponseEncoder($0, version: "v1", form: form, now: 0).rowVariant
+    }
+    #expect(Set(variants).count == variants.count)
   }
 
   /// Compares each shortcut with what the whole decoded object gives.
@@ -154,6 +199,7 @@ struct ReadShortcutTests {
     var shortened = record
     shortened.value = writer.shortened(value.span) ?? value
     #expect(try writer.responseBody(shortened) == writer.responseBody(record), comment)
+    try compareLaterRows(of: record, writer, version: version, comment)
 
     form.shape = .metadata(apiVersion: meta)
     writer = ResponseEncoder(type, version: version, form: form, now: 0)
