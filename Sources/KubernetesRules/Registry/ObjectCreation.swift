@@ -71,7 +71,7 @@ struct ObjectCreation: Sendable {
     var plan = WritePlan(
       target.options.isDryRun ? .none : .write(bytes), unfinished: object, target, status: 201,
       warnings: warnings)
-    plan.creatorFields = fields
+    if !showsFields { plan.creatorFields = fields }
     if target.options.isDryRun { plan.dryRunValue = bytes }
     if target.type.isCustom { plan.stored = bytes }
     // The Namespace is a precondition, so that nothing is created after its controller starts to empty it.
@@ -82,7 +82,7 @@ struct ObjectCreation: Sendable {
     return plan
   }
 
-  /// Returns the object after defaults and the built-in plugins, and the creator's field set as JSON if `managedFields` omits it.
+  /// Returns the object after defaults and the built-in plugins, and the creator's field set as JSON if the fast path has made it.
   private func completed(
     _ proposed: ProposedObject
   ) throws(APIError) -> (object: Value, fields: Bytes?) {
@@ -100,13 +100,16 @@ struct ObjectCreation: Sendable {
     object = target.completed(object)
     try WorkBudget.require()
     var fields: Bytes?
-    if !admission.needsSlowAdmission(.create), let created = target.created(object, proposed) {
+    if let created = target.created(object, proposed, showsFields: showsFields) {
       (object, fields) = (created.object, created.fields)
     } else {
       object = try target.owned(object, proposed, replacing: nil)
     }
     return (try admission.mutate(object), fields)
   }
+
+  /// Whether policies or webhooks may read the creator's fields before they are stored.
+  private var showsFields: Bool { admission.needsSlowAdmission(.create) }
 
   /// Whether the status is ignored. Each version of a CRD decides that for itself.
   private var dropsStatus: Bool {
@@ -130,7 +133,7 @@ struct ObjectCreation: Sendable {
     }
     let changed = try admission.mutateDynamically(
       visible(object), by: .create, isNamed: isNamed
-    ) { (object: Value) throws(APIError) in
+    ) { (object: Value, previous: Value?) throws(APIError) in
       let name = object.string("metadata", "name")
       if name != (isNamed ? target.name : "") {
         throw .internalError("policies and webhooks may not name an object, such as \"\(name)\"")
@@ -142,7 +145,7 @@ struct ObjectCreation: Sendable {
         $0["managedFields"] = metadata?["managedFields"]
         $0["namespace"] = metadata?["namespace"]
       }
-      return target.completed(object)
+      return target.completed(object, replacing: previous)
     }
     return changed.withMetadata { for field in hidden { $0[field] = metadata?[field] } }
   }

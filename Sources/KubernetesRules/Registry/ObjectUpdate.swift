@@ -172,7 +172,7 @@ struct ObjectUpdate: Sendable {
     if !admission.needsSlowAdmission(.update) { return new }
     let managers = new[path: "metadata", "managedFields"]
     return try admission.mutateDynamically(new, by: .update, replacing: shown) {
-      (object: Value) throws(APIError) in
+      (object: Value, _) throws(APIError) in
       try target.checkNamespace(of: object)
       return completed(try merged(target.decoded(object), into: old), old)
         .withMetadata { $0["managedFields"] = managers }

@@ -69,7 +69,7 @@ extension WriteRequest {
     if policies.isEmpty { return try plan(current, admission, allocator) }
     admission.escalationGuard = escalationGuard
     admission.policyAuthorizer = policyAuthorizer
-    let dispatcher = WebhookDispatcher(replies, target.stamp)
+    let dispatcher = WebhookDispatcher(replies, target.stamp, progress)
     admission.dispatcher = dispatcher
     admission.progress = progress
     do throws(APIError) {

@@ -42,9 +42,12 @@ extension WriteTarget {
       from: old, to: shown ?? new, subresource ?? "", schema, areDefaulted: true)
   }
 
-  /// The fast path for computing the `managedFields` of a new object, if nothing reads them before it is stored.
-  /// - Returns: the object with an empty entry, and the entry's fields as JSON; nil if `owned` must be used.
-  func created(_ object: Value, _ proposed: ProposedObject) -> (object: Value, fields: Bytes)? {
+  /// The fast path for computing the `managedFields` of a new object.
+  /// - Parameter showsFields: whether the entry gets its fields. If nothing reads them, their JSON is enough to store it.
+  /// - Returns: the object with its entry, and the entry's fields as JSON; nil if `owned` must be used.
+  func created(
+    _ object: Value, _ proposed: ProposedObject, showsFields: Bool
+  ) -> (object: Value, fields: Bytes)? {
     guard !dropsManagedFields, proposed.applied == nil,
       proposed.object["metadata"]?["managedFields"] == nil,
       // Require protobuf in the storage version, because other stored forms are not known before encoding.
@@ -55,9 +58,15 @@ extension WriteTarget {
       let fields = CreatorFields.text(
         of: object, index, besides: FieldOwnership.emptyObject(schema))
     else { return nil }
-    let entry = ManagedFields.Entry(
+
+    var entry = ManagedFields.Entry(
       manager: .init(options.manager, applies: false, apiVersion: apiVersion, subresource: ""),
-      apiVersion: apiVersion, time: Timestamp.text(stamp.seconds), fields: FieldSet())
-    return (object.withMetadata { $0["managedFields"] = .array([entry.value]) }, fields)
+      apiVersion: apiVersion, time: Timestamp.text(stamp.seconds), fields: FieldSet()
+    ).value
+    if showsFields {
+      guard let parsed = Value(plainJSON: fields) else { return nil }
+      entry = entry.with("fieldsV1", parsed)
+    }
+    return (object.withMetadata { $0["managedFields"] = .array([entry]) }, fields)
   }
 }

@@ -185,7 +185,7 @@ struct WriteShortcutTests {
             "PATCH", path + "?fieldManager=m&force=true", manifest, as: Self.apply)
           if outcome.isWritten { written += 1 }
           #expect(own.takeRequested() == other.takeRequested())
-          #expect(own.lastBody == other.lastBody)
+          #expect(own.bodies == other.bodies)
         }
       }
     }
@@ -212,6 +212,68 @@ struct WriteShortcutTests {
         decoded.map(withoutNulls)?.jsonText == withoutNulls(object).jsonText,
         "seed \(seed), \(type.kind)")
     }
+  }
+
+  @Test(
+    "an object has the same JSON with cached fields", arguments: TestSettings.seeds(3, long: 100))
+  func cachedFields(seed: UInt64) throws {
+    var maker = ObjectMaker(state: seed)
+    // All kinds share one cache, so that a field must not be taken for that of another type.
+    let cache = FieldJSONCache()
+    for type in ResourceTable.kubernetes.types where type.isStoredAsProtobuf {
+      let schema = try #require(type.storageSchema)
+      let (first, second) = (maker.object(schema), maker.object(schema))
+      let relabeled = first.with(path: ["metadata", "labels", "l"], "<1>")
+      let mixed = second.with("metadata", first["metadata"])
+
+      for object in [first, relabeled, first, second, mixed, maker.object(schema), first] {
+        var cached = TextBuffer()
+        ValueJSON.appendObject(object, cache: cache, to: &cached)
+        let expected = text(ResponseFormat(.json).responseBody(object))
+        #expect(text(cached.bytes) + "\n" == expected, "seed \(seed), \(type.kind)")
+      }
+    }
+  }
+
+  @Test("each webhook's change gets its defaults, also those of unchanged fields")
+  func defaultsAfterEachWebhook() throws {
+    let patches: [ByteString] = [
+      #"[{"op": "add", "path": "/spec/containers/0/ports", "value": [{"containerPort": 80}]}]"#,
+      #"[{"op": "add", "path": "/metadata/labels", "value": {"a": "b"}}]"#,
+      #"[{"op": "add", "path": "/spec/hostNetwork", "value": true}]"#,
+      #"[{"op": "add", "path": "/spec/initContainers", "value": [{"name": "s", "image": "s"}]}]"#,
+    ]
+    let names = patches.indices.map { "w\($0)" as ByteString }
+    let hooks = names.map { WebhookTests.webhook($0, rule: Self.anything) }
+    var server = try WebhookTests.server(
+      [WebhookTests.configuration("w", hooks, changes: true)],
+      .init(Dictionary(uniqueKeysWithValues: zip(names, patches.map(WebhookTests.patch)))))
+
+    let pod = server.post(try Self.manifests()[0].object).received
+
+    let port = pod.list("spec", "containers").first?.list("ports").first
+    #expect(port?["protocol"] == "TCP")
+    #expect(port?["hostPort"] == 80)
+    #expect(pod.list("spec", "initContainers").first?["imagePullPolicy"] == "Always")
+  }
+
+  @Test("a webhook sees the creator's fields as they are stored without it")
+  func creatorFields() throws {
+    let pod = try Self.manifests()[0].object.with(path: ["metadata", "labels", "a"], "b")
+    let webhooks = WebhookTests.Webhooks()
+    let hooks = [WebhookTests.webhook("w", rule: Self.anything)]
+    var hooked = try WebhookTests.server([WebhookTests.configuration("w", hooks)], webhooks)
+    var plain = ObjectServer()
+    func fields(_ object: Value?) -> Value? {
+      object?.list("metadata", "managedFields").first?["fieldsV1"]
+    }
+
+    let expected = try #require(fields(plain.post(pod).received))
+    let response = hooked.post(pod).received
+
+    #expect(fields(json(webhooks.lastBody)[path: "request", "object"]) == expected)
+    #expect(fields(response) == expected)
+    #expect(fields(hooked.get(pod)) == expected)
   }
 
   @Test("a webhook can replace a member that only the JSON has")

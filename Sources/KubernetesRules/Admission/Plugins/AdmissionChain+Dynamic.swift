@@ -18,8 +18,7 @@ extension AdmissionChain {
   }
 
   private var namespaceObject: Value? {
-    Self.namespace(of: target).first.flatMap { records[$0] }
-      .flatMap { try? $0.object(.namespaces, in: "v1") }
+    once("namespace") { try? namespace?.record.object(.namespaces, in: "v1") }
   }
 
   /// Whether any policy or webhook may match the request.
@@ -36,7 +35,7 @@ extension AdmissionChain {
     _ object: Value, by operation: AdmissionAttributes.Operation,
     replacing old: @autoclosure () -> Value? = nil,
     isNamed: Bool = true,
-    completed: ObjectMutation.Completion = { (object: Value) throws(APIError) in object }
+    completed: ObjectMutation.Completion = { (object: Value, _) throws(APIError) in object }
   ) throws(APIError) -> Value {
     if !needsSlowAdmission(operation) { return object }
     var request = attributes(operation, object, replacing: old())
@@ -60,7 +59,7 @@ extension AdmissionChain {
     if operation == .delete {
       // Mutating webhooks have no object to change on delete, but they can deny the request.
       var mutation = ObjectMutation(self, request, in: namespace)
-      try mutation.run { (object: Value) throws(APIError) in object }
+      try mutation.run { (object: Value, _) throws(APIError) in object }
     }
     var warnings = try policies.validate(
       request, in: namespace, records, auditingTo: auditAnnotations)

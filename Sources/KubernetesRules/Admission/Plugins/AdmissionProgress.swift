@@ -1,4 +1,5 @@
 public import KeelsonDocuments
+internal import KeelsonEncoding
 public import KeelsonPrimitives
 internal import KeelsonRequests
 
@@ -14,6 +15,7 @@ package final class AdmissionProgress: @unchecked Sendable {
   }
 
   fileprivate var steps: [ByteString: Step] = [:]
+  let fieldCache = FieldJSONCache()
 
   package init() {}
 }

@@ -13,8 +13,9 @@ internal import KeelsonKinds
 /// Source: "Reinvocation policy" in
 /// https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers.
 public struct ObjectMutation {
-  /// Normalizes and defaults a mutated object, as if the client had sent it.
-  public typealias Completion = (Value) throws(APIError) -> Value
+  /// Normalizes and defaults a mutated object, as if the client had sent it. `previous` is an earlier result, whose
+  /// unchanged parts need no work.
+  public typealias Completion = (_ object: Value, _ previous: Value?) throws(APIError) -> Value
 
   private let admission: AdmissionChain
   private let namespace: Value?
@@ -22,6 +23,8 @@ public struct ObjectMutation {
   private var request: AdmissionAttributes
   /// The mutated object; nil until a policy or webhook changes it.
   private(set) var changed: Value?
+  /// The last result of the `Completion`. Unlike `changed`, it has nothing that built-in plugins have added since.
+  private var lastCompleted: Value?
   /// The reinvocable policies and webhooks that have run since the last mutation.
   private var invoked: Set<ByteString> = []
   /// The policies and webhooks that must be reinvoked, because the object changed after they ran.
@@ -80,11 +83,12 @@ public struct ObjectMutation {
       let managers = request.object?.metadata[\.managedFields]
       var isDamaged = false
       let object = try applying(verdict.patch, of: reply.call) {
-        (mutated: Value) throws(APIError) in
+        (mutated: Value, previous: Value?) throws(APIError) in
         let returned = mutated.metadata[\.managedFields]
         isDamaged = !ManagedFields.isWellFormed(returned) && ManagedFields.isWellFormed(managers)
         return try completed(
-          isDamaged ? mutated.changingMetadata { $0[\.managedFields] = managers } : mutated)
+          isDamaged ? mutated.changingMetadata { $0[\.managedFields] = managers } : mutated,
+          previous)
       }
       return object.map { (object: $0, shown: shown($0), isDamaged: isDamaged) }
     }
@@ -93,6 +97,7 @@ public struct ObjectMutation {
     if patched.isDamaged {
       admission.dispatcher?.warnings.append(Self.damageWarning(reply.call.webhook))
     }
+    lastCompleted = patched.object
     accept(patched.object, shown: patched.shown)
     hasMutated = true
   }
@@ -269,7 +274,7 @@ public struct ObjectMutation {
     if kind != request.kind {
       object = try request.target.converted(object, to: request.kind.apiVersion)
     }
-    return try completed(object)
+    return try completed(object, lastCompleted)
   }
 }
 

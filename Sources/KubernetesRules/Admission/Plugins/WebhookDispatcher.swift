@@ -1,6 +1,7 @@
-public import KeelsonAPIMachinery
+package import KeelsonAPIMachinery
 internal import KeelsonAuthorization
 internal import KeelsonDocuments
+internal import KeelsonEncoding
 public import KeelsonPrimitives
 internal import KeelsonRequests
 
@@ -12,13 +13,15 @@ internal import KeelsonRequests
 public final class WebhookDispatcher: @unchecked Sendable {
   private let received: [WebhookReply]
   private let stamp: RequestStamp
+  private let progress: AdmissionProgress?
   /// The calls that must complete before planning can continue.
   public private(set) var pendingCalls: [WebhookCall] = []
   public var warnings: [ByteString] = []
 
-  public init(_ received: [WebhookReply], _ stamp: RequestStamp) {
+  package init(_ received: [WebhookReply], _ stamp: RequestStamp, _ progress: AdmissionProgress?) {
     self.received = received
     self.stamp = stamp
+    self.progress = progress
   }
 
   /// Returns the replies to calls that can be made in parallel. If any is missing, adds it to `pendingCalls` and
@@ -31,6 +34,7 @@ public final class WebhookDispatcher: @unchecked Sendable {
       } else {
         // The offset keeps these UIDs distinct from the other values that are derived from the request's random bits.
         call.uid = stamp.numbered(1 << 32 + received.count + pendingCalls.count).uniqueIdentifier
+        call.fieldCache = progress?.fieldCache
         pendingCalls.append(call)
       }
     }

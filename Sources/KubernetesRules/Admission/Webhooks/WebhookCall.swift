@@ -12,6 +12,8 @@ public struct WebhookCall: WebhookRequest {
   /// The UID that the response must echo.
   var uid = ""
   var isReinvocation = false
+  /// Shared by the calls of one write, whose objects differ little.
+  var fieldCache: FieldJSONCache?
 
   public var address: WebhookAddress { webhook.address }
 
@@ -41,26 +43,32 @@ public struct WebhookCall: WebhookRequest {
     "propagationPolicy", "dryRun", "fieldManager", "fieldValidation",
   ]
 
-  /// The `AdmissionReview` to send. Each access encodes the objects again.
+  /// The `AdmissionReview` to send. Each access encodes it again.
   public var body: Bytes {
-    let version = webhook.reviewVersion ?? "v1"
-    var text = Bytes(
-      #"{"kind":"AdmissionReview","apiVersion":"admission.k8s.io/\#(version)","request":{"uid":"\#(uid)""#
-        .utf8)
+    var text = TextBuffer(capacity: 32 << 10)
+    text.append(#"{"kind":"AdmissionReview","apiVersion":"#)
+    text.appendText("admission.k8s.io/" + (webhook.reviewVersion ?? "v1"))
+    text.append(#","request":{"uid":"#)
+    text.appendText(uid)
+
     var facts = request.request(as: matched)
     // Webhooks recognize the deletion of a collection by the missing name. Rules and expressions still see the name, so
     // that this is no way around them.
     if request.target.options.isPartOfCollection { facts = facts.with("name", nil) }
     for (field, order) in Self.fields {
       guard let value = facts[field], value != "" else { continue }
-      text += Bytes(",\"\(field)\":".utf8)
-      Self.append(value, order, to: &text)
+      text.append(UInt8(ascii: ","))
+      Self.append(field, value, order, to: &text)
     }
-    text += Bytes(",\"object\":".utf8) + shown(request.object)
-    text += Bytes(",\"oldObject\":".utf8) + shown(request.old)
-    text += Bytes(",\"dryRun\":\(request.target.options.reportsDryRun),\"options\":".utf8)
-    Self.append(facts["options"] ?? .null, Self.options, to: &text)
-    return text + Bytes("}}".utf8)
+
+    text.append(#","object":"#)
+    append(request.object, to: &text)
+    text.append(#","oldObject":"#)
+    append(request.old, to: &text)
+    text.append(request.target.options.reportsDryRun ? #","dryRun":true,"# : #","dryRun":false,"#)
+    Self.append("options", facts["options"] ?? .null, Self.options, to: &text)
+    text.append("}}")
+    return text.bytes
   }
 
   /// Whether the webhook has received the request's object as it is, apart from members that Go writes as null.
@@ -71,23 +79,31 @@ public struct WebhookCall: WebhookRequest {
   }
 
   /// Encodes an object as JSON in the matched version.
-  func shown(_ object: Value?) -> Bytes {
-    guard let object else { return Bytes("null".utf8) }
-    return Bytes(
-      ResponseFormat(.json).responseBody(request.converted(object, to: matched)).dropLast())
+  func shown(_ object: Value) -> Bytes {
+    var text = TextBuffer()
+    ValueJSON.appendObject(request.converted(object, to: matched), to: &text)
+    return text.bytes
   }
 
-  /// Appends an object with its members in the given order.
-  private static func append(_ value: Value, _ order: [ByteString], to text: inout Bytes) {
-    if order.isEmpty || value.isNull {
-      text += value.goJSON
-      return
+  private func append(_ object: Value?, to text: inout TextBuffer) {
+    guard let object else { return text.append("null") }
+    ValueJSON.appendObject(request.converted(object, to: matched), cache: fieldCache, to: &text)
+  }
+
+  /// Appends a member of an object. If `order` has names, the value's own members are written in that order.
+  private static func append(
+    _ name: ByteString, _ value: Value, _ order: [ByteString], to text: inout TextBuffer
+  ) {
+    text.appendText(name)
+    text.append(UInt8(ascii: ":"))
+    if order.isEmpty || value.isNull { return text.appendGoJSON(value) }
+
+    text.append(UInt8(ascii: "{"))
+    for name in order {
+      guard let member = value[name] else { continue }
+      if text.last != UInt8(ascii: "{") { text.append(UInt8(ascii: ",")) }
+      append(name, member, [], to: &text)
     }
-    let members = order.compactMap { name in
-      value[name].map { Bytes("\"\(name)\":".utf8) + $0.goJSON }
-    }
-    text +=
-      Bytes("{".utf8) + Bytes(members.joined(separator: [UInt8(ascii: ",")]))
-      + Bytes("}".utf8)
+    text.append(UInt8(ascii: "}"))
   }
 }

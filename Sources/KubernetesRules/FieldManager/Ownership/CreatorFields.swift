@@ -103,6 +103,10 @@ public struct CreatorFields: ~Copyable {
     case (.elements(let position), .array(let elements)):
       if elements.count == 1 {
         add(elements[0], of: Int(position), level)
+      } else if let order = Self.plainOrder(of: elements, forms.lists[Int(position)].keys) {
+        for index in order {
+          add(elements[index], of: Int(position), level)
+        }
       } else {
         addElements(elements, forms.lists[Int(position)], level)
       }
@@ -204,7 +208,33 @@ public struct CreatorFields: ~Copyable {
     text.withUTF8 { unsafe self.text.append($0.span) }
   }
 
-  /// Adds the only element of a list. `list` is an index into `forms.lists`.
+  /// Returns the indices of a list's elements in the order of `fieldsV1`, without encoding their keys. Returns nil
+  /// unless the key is a single string, which is unique and sorts as its JSON does.
+  private static func plainOrder(of elements: [Value], _ keys: [ByteString]) -> [Int]? {
+    guard keys.count == 1, WorkBudget.spend(steps: 10 * elements.count) else { return nil }
+
+    var names: [ByteString] = []
+    names.reserveCapacity(elements.count)
+    for element in elements {
+      guard let name = element[keys[0]]?.string, name.utf8.allSatisfy(keepsOrderInJSON) else {
+        return nil
+      }
+      names.append(name)
+    }
+
+    let order = names.indices.sorted { names[$0] < names[$1] }
+    let hasDuplicates = order.indices.dropFirst().contains {
+      names[order[$0]] == names[order[$0 - 1]]
+    }
+    return hasDuplicates ? nil : order
+  }
+
+  /// Returns whether a byte needs no escaping, and sorts after the quote that ends a shorter string.
+  private static func keepsOrderInJSON(_ byte: UInt8) -> Bool {
+    byte > UInt8(ascii: "\"") && isPlain(byte) && !JSONText.isMarkup(byte)
+  }
+
+  /// Adds an element whose key is unique in its list. `list` is an index into `forms.lists`.
   private mutating func add(_ element: Value, of list: Int, _ level: Level) {
     let start = text.count
     separate()

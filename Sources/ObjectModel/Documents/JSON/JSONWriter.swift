@@ -13,10 +13,9 @@ extension Value {
 
   /// The value as JSON with Go's escaping of `<`, `>`, `&`, U+2028 and U+2029.
   public var goJSON: Bytes {
-    var writer = JSONWriter(escapesMarkup: true)
-    writer.write(self)
-    WorkBudget.charge(steps: writer.output.count)
-    return writer.output.bytes
+    var output = TextBuffer()
+    output.appendGoJSON(self)
+    return output.bytes
   }
 
   /// The value as JSON with an indentation of four spaces, as kubectl prints it.
@@ -31,13 +30,27 @@ extension Value {
   }
 }
 
+extension TextBuffer {
+  /// Appends a value as `Value.goJSON` encodes it.
+  package mutating func appendGoJSON(_ value: Value) {
+    let start = count
+    var writer = JSONWriter(appendingTo: self, escapesMarkup: true)
+    writer.write(value)
+    self = writer.output
+    WorkBudget.charge(steps: count - start)
+  }
+}
+
 /// Serializes values as JSON (RFC 8259).
 struct JSONWriter: ~Copyable {
-  private(set) var output = TextBuffer()
+  fileprivate(set) var output: TextBuffer
   /// Whether strings are escaped as by Go's encoder.
   private let escapesMarkup: Bool
 
-  init(escapesMarkup: Bool = false) { self.escapesMarkup = escapesMarkup }
+  init(appendingTo output: consuming TextBuffer = TextBuffer(), escapesMarkup: Bool = false) {
+    self.output = output
+    self.escapesMarkup = escapesMarkup
+  }
 
   mutating func write(_ value: Value) {
     switch value {

@@ -1,16 +1,32 @@
 extension DocumentLimits {
   /// Returns whether a reader with these limits accepts the depth and the number of nodes of a value.
   public func allow(_ value: Value) -> Bool {
-    var nodesLeft = nodes
-    func fits(_ value: Value, _ levels: Int) -> Bool {
-      nodesLeft -= 1
-      switch value {
-      case .array(let elements): return levels > 0 && elements.allSatisfy { fits($0, levels - 1) }
-      case .object(let object):
-        return levels > 0 && object.members.allSatisfy { fits($0.value, levels - 1) }
-      default: return true
+    var nodesLeft = nodes - 1
+    return value.fits(levels: depth, &nodesLeft) && nodesLeft >= 0
+  }
+}
+
+extension Value {
+  /// Returns whether the value has at most so many levels, and subtracts its descendants from `nodesLeft`.
+  fileprivate func fits(levels: Int, _ nodesLeft: inout Int) -> Bool {
+    switch self {
+    case .array(let array):
+      if levels <= 0 { return false }
+      nodesLeft -= array.count
+      let elements = array.span
+      for index in elements.indices where !elements[index].fits(levels: levels - 1, &nodesLeft) {
+        return false
       }
+    case .object(let object):
+      if levels <= 0 { return false }
+      nodesLeft -= object.count
+      let members = object.members.span
+      for index in members.indices where !members[index].value.fits(levels: levels - 1, &nodesLeft)
+      {
+        return false
+      }
+    default: break
     }
-    return fits(value, depth) && nodesLeft >= 0
+    return true
   }
 }

@@ -292,13 +292,17 @@ final class ObjectTransaction: @unchecked Sendable {
     releaseLocks()
     let startTime = RequestTimes.now
     let isConversion = if case .conversion = calls { true } else { false }
+    // Until it is queued for a reader thread, such a write does nothing that needs its own thread.
+    let resumesOnReader = machine.request.needsSlowAdmission
     webhooks.call(calls) { result in
-      self.threads.execute {
-        self.times?.add(isConversion ? .conversion : .webhooks, since: startTime)
-        switch result {
-        case .success(let replies): self.perform(self.machine.step(.webhooksResponded(replies)))
-        case .failure(let error): self.end(.failure(error))
-        }
+      self.times?.add(isConversion ? .conversion : .webhooks, since: startTime)
+      switch result {
+      case .success(let replies) where resumesOnReader:
+        self.perform(self.machine.step(.webhooksResponded(replies)))
+      case .success(let replies):
+        self.threads.execute { self.perform(self.machine.step(.webhooksResponded(replies))) }
+      case .failure(let error):
+        self.threads.execute { self.end(.failure(error)) }
       }
     }
   }

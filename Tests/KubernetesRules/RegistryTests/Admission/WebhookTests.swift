@@ -26,6 +26,8 @@ struct WebhookTests {
       }
     }
 
+    var bodies: [ByteString] { state.withLock { $0.bodies } }
+
     var lastBody: ByteString { state.withLock { $0.bodies.last ?? "" } }
 
     func received(_ call: WebhookCall) -> WebhookResponse {

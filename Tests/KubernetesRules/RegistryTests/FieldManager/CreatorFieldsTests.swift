@@ -27,6 +27,29 @@ struct CreatorFieldsTests {
     #expect(count > 50)
   }
 
+  @Test(
+    "have list elements in the order of their encoded keys",
+    arguments: [
+      ["b", "a-b", "a", "a#", "A", ""], ["a", "a b", "a!"], ["a<", "a=", "aZ"],
+      ["a\"", "a#", "aZ"],
+      ["b", "a", "b"], ["é", "z"],
+    ] as [[ByteString]])
+  func order(names: [ByteString]) throws {
+    let type = try #require(Schema.kubernetes.type(GroupVersionKind(apiVersion: "v1", kind: "Pod")))
+    let containers = names.map { Value.object(["name": .string($0), "image": "i"]) }
+    let pod = ObjectDefaults.defaulted(
+      Value.emptyObject.with(path: ["spec", "containers"], .array(containers)), type)
+
+    let recorded = FieldOwnership.recorded(
+      pod, replacing: nil, manager: "m", subresource: "", apiVersion: "v1",
+      time: "2030-01-01T00:00:00Z", schema: type, areDefaulted: true)
+    let fields = CreatorFields.text(
+      of: pod, try #require(type.builtInIndex), besides: FieldOwnership.emptyObject(type))
+
+    let entry = recorded.list("metadata", "managedFields").first
+    #expect(fields.map(text) == entry?["fieldsV1"]?.jsonText)
+  }
+
   @Test("are stored with an object that has no apiVersion, like those that controllers create")
   func controllers() throws {
     let service = try #require(try ControlledCluster().get("v1", "Service", "kubernetes"))

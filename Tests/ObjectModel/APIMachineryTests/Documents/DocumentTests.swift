@@ -130,6 +130,22 @@ struct DocumentTests {
         == "3:6: maps and lists lie deeper than 5 levels")
   }
 
+  @Test(
+    "limits allow a value if they allow its JSON",
+    arguments: ["1", "[]", "[1, 2]", #"{"a": {}}"#, #"{"a": [1, {"b": 2}], "c": 3}"#])
+  func allowedValues(text: String) throws {
+    let value = try Value(json: Bytes(text.utf8))
+    var limits = DocumentLimits()
+    for depth in 0...4 {
+      for nodes in 0...7 {
+        limits.depth = depth
+        limits.nodes = nodes
+        let isRead = (try? Value(json: value.json, limits: limits)) != nil
+        #expect(limits.allow(value) == isRead, "\(depth) levels, \(nodes) nodes")
+      }
+    }
+  }
+
   @Test("a document beyond a limit is refused")
   func limits() {
     var limits = DocumentLimits()
