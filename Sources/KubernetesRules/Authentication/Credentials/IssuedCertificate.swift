@@ -41,6 +41,12 @@ package struct IssuedCertificate: Sendable {
 
   /// Returns a certificate's `credential-id`, in kube-apiserver's notation.
   package static func id(of der: Bytes) -> ByteString {
-    "X509SHA256=" + sha256(der).map { ($0 < 16 ? "0" : "") + ByteString($0, radix: 16) }.joined()
+    let digits = Bytes("0123456789abcdef".utf8)
+    var id = Bytes("X509SHA256=".utf8)
+    for byte in sha256(der) {
+      id.append(digits[Int(byte >> 4)])
+      id.append(digits[Int(byte & 0xf)])
+    }
+    return ByteString(decoding: id)
   }
 }
