@@ -5,6 +5,7 @@ import KeelsonMVCC
 import KeelsonMember
 import KeelsonPrimitives
 import KeelsonProcessHarness
+import KeelsonSerialization
 import KeelsonTestSupport
 import Testing
 
