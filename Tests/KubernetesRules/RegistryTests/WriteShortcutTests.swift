@@ -273,7 +273,7 @@ struct WriteShortcutTests {
 
     #expect(fields(json(webhooks.lastBody)[path: "request", "object"]) == expected)
     #expect(fields(response) == expected)
-    #expect(fields(hooked.get(pod)) == expected)
+    #expect(fields(hooked.get(response)) == expected)
   }
 
   @Test("a webhook can replace a member that only the JSON has")
