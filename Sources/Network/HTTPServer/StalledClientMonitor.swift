@@ -31,21 +31,25 @@ final class StalledClientMonitor: @unchecked Sendable {
   private var hasClosedOutput = false
   /// Whether the client has closed its side, and may still read.
   var hasClientEnded = false
+  /// Whether the client may still be sending a rejected request. Many clients read only when they have sent all of it.
+  var expectsInput = false
+  /// Ends the streams whose responses the client does not read, and returns whether there were any.
+  var endUnreadStreams: () -> Bool = { false }
 
   /// The number of unread response bytes that is tolerated indefinitely.
   private static let negligibleBytes = 65_536
   private static let checkInterval = TimeAmount.seconds(1)
-  /// How long a client may read nothing: normally, and while responses crowd the memory budget.
+  /// How long a client may read nothing.
   private static let stallTimeout = TimeAmount.lasting(Double(TransportLimits.stalledClientSeconds))
-  private static let shortStallTimeout = TimeAmount.seconds(1)
-  /// The interval of the minimum throughput check, which applies only while responses crowd the memory
-  /// budget. It keeps a client from holding a response in memory forever by reading a few bytes at a time.
+  /// The interval of the minimum throughput check, which applies only while responses crowd the memory budget. It is
+  /// longer than the pauses of a busy client, and shorter than the wait of the requests that need the memory.
   private static let paceInterval = TimeAmount.seconds(10)
   private static let slowBytes = 10 * TransportLimits.slowClientBytesPerSecond
   /// The poll interval of a closing connection, and how long a client that has received everything may take to close
   /// its side. Closing a socket with unread input sends a TCP reset, which can discard the last response.
   private static let endInterval = TimeAmount.milliseconds(20)
   private static let linger = TimeAmount.milliseconds(200)
+  private static let uploadLinger = TimeAmount.seconds(TransportLimits.slowRequestSeconds)
 
   /// Creates a monitor that calls `onStall` before it disconnects a stalled client.
   init(_ channel: any Channel, budget: MemoryBudget, onStall: @escaping () -> Void) {
@@ -89,24 +93,26 @@ final class StalledClientMonitor: @unchecked Sendable {
     let buffered = bufferedBytes
     account(waitingBytes + buffered)
     if waitingBytes + buffered <= Self.negligibleBytes { return }
-    if hasStalled(sentBytes - restBytes) { return disconnect() }
+
+    if hasStalled(sentBytes - restBytes) {
+      // A client that still reads other streams, as a kube-apiserver would, must not lose them too.
+      let isReading = buffered == 0 && channel.eventLoop.now - takenAt < Self.paceInterval
+      guard isReading, endUnreadStreams() else { return disconnect() }
+    }
     isCheckScheduled = true
     channel.eventLoop.scheduleTask(in: Self.checkInterval) { self.check() }
   }
 
   private func hasStalled(_ position: Int) -> Bool {
     let now = channel.eventLoop.now
+    if position != taken { (taken, takenAt) = (position, now) }
+
     if now - pace.at >= Self.paceInterval {
       let isSlow = abs(position - pace.taken) < Self.slowBytes
       pace = (position, now)
       if isSlow, budget.isCrowdedByResponses { return true }
     }
-    if position != taken {
-      (taken, takenAt) = (position, now)
-      return false
-    }
-    return now - takenAt
-      >= (budget.isCrowdedByResponses ? Self.shortStallTimeout : Self.stallTimeout)
+    return now - takenAt >= Self.stallTimeout
   }
 
   private func disconnect() {
@@ -146,7 +152,8 @@ final class StalledClientMonitor: @unchecked Sendable {
     guard channel.isActive else { return }
     let rest = restBytes
     let now = channel.eventLoop.now
-    if rest == 0, taken == 0, now - takenAt >= Self.linger { return channel.closeAtOnce() }
+    let linger = expectsInput && !hasClientEnded ? Self.uploadLinger : Self.linger
+    if rest == 0, taken == 0, now - takenAt >= linger { return channel.closeAtOnce() }
     if rest > 0, hasStalled(rest) { return disconnect() }
     if rest == 0, taken != 0 { (taken, takenAt) = (0, now) }
     channel.eventLoop.scheduleTask(in: Self.endInterval) { self.awaitEnd() }

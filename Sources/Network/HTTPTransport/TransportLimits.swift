@@ -11,8 +11,8 @@ public enum TransportLimits {
   public static let slowRequestSeconds: Int64 = 10
   /// How long a client with more than 64 KiB of pending responses may read nothing, before it is disconnected.
   public static let stalledClientSeconds = 60
-  /// The minimum read rate of a client while responses crowd the memory budget. A slower client is disconnected, as is
-  /// one that reads nothing for a second.
+  /// The minimum read rate of a client over ten seconds, while responses crowd the memory budget. A slower client is
+  /// disconnected. If it still reads some streams of HTTP/2, only the others are reset.
   public static let slowClientBytesPerSecond = 4_096
   /// The size above which a range response is encoded incrementally, as the connection drains.
   public static let wholeResponseBytes = 65_536

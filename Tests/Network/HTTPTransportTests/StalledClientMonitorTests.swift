@@ -50,13 +50,13 @@ struct StalledClientMonitorTests {
     await stopped
   }
 
-  @Test("are abandoned if the client reads nothing and the server buffers too much")
+  @Test("are abandoned if the client reads nothing and the server buffers too much", .release)
   func stalled() async throws {
     let server = HTTPServer(memory: MemoryBudget(unsentBytesMax: 1_000_000))
     let metrics = TransportMetrics()
     let client = try await Self.start(server) { $0.metrics = metrics }
     client.write("GET / HTTP/1.1\r\nHost: a\r\n\r\n")
-    try await waitUntil("the connection to stall") {
+    try await waitUntil("the connection to stall", seconds: 60) {
       metrics.stalledConnections.load(ordering: .relaxed) > 0
     }
     #expect(client.read(count: Self.response.count).count < Self.response.count)
@@ -65,7 +65,11 @@ struct StalledClientMonitorTests {
 
   /// Returns the seconds after which a client that reads a long response at this rate is disconnected; nil if it never
   /// is.
-  private static func endurance(bytesPerSecond: Int, budget: Int) throws -> Int? {
+  /// - Parameter period: the seconds between the client's reads.
+  private static func endurance(
+    bytesPerSecond: Int, period: Int = 1, budget: Int,
+    endUnreadStreams: @escaping () -> Bool = { false }
+  ) throws -> Int? {
     let loop = EmbeddedEventLoop()
     let channel = EmbeddedChannel(loop: loop)
     try channel.connect(to: SocketAddress(unixDomainSocketPath: "/client")).wait()
@@ -73,9 +77,10 @@ struct StalledClientMonitorTests {
     let monitor = StalledClientMonitor(channel, budget: MemoryBudget(unsentBytesMax: budget)) {
       isOver = true
     }
+    monitor.endUnreadStreams = endUnreadStreams
     monitor.note(sent: 0, waiting: 10_000_000)
     for second in 1...600 {
-      let taken = second * bytesPerSecond
+      let taken = (second - second % period) * bytesPerSecond
       monitor.note(sent: taken, waiting: 10_000_000 - taken)
       loop.advanceTime(by: .seconds(1))
       if isOver { return second }
@@ -89,5 +94,34 @@ struct StalledClientMonitorTests {
     #expect(try #require(try Self.endurance(bytesPerSecond: 10, budget: 1_000_000)) == 10)
     #expect(try Self.endurance(bytesPerSecond: least, budget: 1_000_000) == nil)
     #expect(try Self.endurance(bytesPerSecond: 10, budget: 20_000_000) == nil)
+  }
+
+  @Test("are kept for a client that pauses, and not for one that has stopped")
+  func pauses() throws {
+    #expect(try Self.endurance(bytesPerSecond: 10_000, period: 9, budget: 1_000_000) == nil)
+    #expect(try Self.endurance(bytesPerSecond: 0, budget: 1_000_000) == 10)
+    #expect(try Self.endurance(bytesPerSecond: 0, budget: 20_000_000) == 60)
+  }
+
+  @Test("cost a client only their streams, if it reads others")
+  func streams() throws {
+    #expect(try Self.endurance(bytesPerSecond: 10, budget: 1_000_000) { true } == nil)
+    #expect(try Self.endurance(bytesPerSecond: 0, budget: 1_000_000) { true } == 10)
+  }
+
+  @Test("are freed when their streams are reset, and the connection stays")
+  func reset() {
+    var configuration = ServerConfiguration()
+    configuration.http = LargeResponse()
+    let client = RawClient(configuration)
+    let fields = [(":method", "GET"), (":scheme", "http"), (":path", "/"), (":authority", "a")]
+    client.send(RawClient.frame(1, 5, 1, RawClient.block(fields)))
+    #expect(client.server.bufferedBytes > 0)
+
+    #expect(client.server.resetUnreadStreams())
+    client.send([])
+    #expect(client.server.bufferedBytes == 0)
+    #expect(!client.server.isOver)
+    #expect(!client.server.resetUnreadStreams())
   }
 }

@@ -310,6 +310,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   }
 
   private func rejectAsOverloaded() {
+    delivery.expectsInput = true
     refuse(
       429, RequestBudget.response.body, contentType: ByteString(RequestBudget.response.contentType))
   }

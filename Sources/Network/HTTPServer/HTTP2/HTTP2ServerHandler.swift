@@ -63,6 +63,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
   func handlerAdded(context: ChannelHandlerContext) {
     self.context = context
     session.connection = self
+    delivery.endUnreadStreams = { [weak session] in session?.resetUnreadStreams() ?? false }
     guard registry.add(self) else { return beginShutdown() }
     guard registry.isSendingAway else { return }
     let end = NIODeadline.now() + .lasting(session.configuration.settingsDelaySeconds)

@@ -330,6 +330,17 @@ final class HTTP2ServerSession: HTTP2Session {
     if !isHeard { reset(stream: stream, NGHTTP2_NO_ERROR) }
   }
 
+  /// Resets the streams that have unsent responses, and returns whether there were any. Call it only while the socket
+  /// has room, so that these are the streams for which the client grants no window.
+  func resetUnreadStreams() -> Bool {
+    let calls = openCalls.filter { $0.state.unsentBytes > 0 }.map(\.streamID)
+    let exchanges = openExchanges.filter { $0.output.byteCount > 0 }.map(\.stream)
+
+    // After this error code, etcd's clients resume their watches.
+    for stream in calls + exchanges { reset(stream: stream, NGHTTP2_INTERNAL_ERROR) }
+    return !(calls + exchanges).isEmpty
+  }
+
   override func didDropHeaders(stream: Int32) { reset(stream: stream, NGHTTP2_INTERNAL_ERROR) }
 
   override func didClose(stream: Int32, code: UInt32) {
