@@ -43,6 +43,25 @@ struct ValuesOnDiskTests {
     func present(_ key: String) -> Record? { store.get(bytes(key), in: 0..<key.utf8.count).record }
   }
 
+  @Test("are loaded in bounded portions for the events of deletions", arguments: [0, 1_000_000])
+  func deletions(recentBytes: Int) throws {
+    let cold = try ColdStore(keys: 9) {
+      $0.historyReadBytes = 2_500
+      $0.recentRecordBytes = recentBytes
+    }
+    for number in 1...9 {
+      _ = try cold.apply(.deleteRange(DeleteRangeOperation(KeyRange(bytes(ColdStore.key(number))))))
+        .get()
+    }
+    try cold.store.writeToEngine()
+    cold.store.notePublished(through: Revision(19))
+
+    let slice = try cold.store.historyEvents(
+      from: Revision(11), through: Revision(19), maxEvents: 99)
+    #expect(slice.through == Revision(13))
+    #expect(slice.events.map { $0.previous?.valueCount } == [1_000, 1_000, 1_000])
+  }
+
   private static func transaction(_ body: (inout TransactionOperation) -> Void) -> StoreCommand {
     var transaction = TransactionOperation()
     body(&transaction)

@@ -12,8 +12,9 @@ internal import KeelsonRecovery
 internal import KeelsonRequests
 
 extension KubernetesCall {
-  /// The memory that an undo or a recovery waits for. Once it runs, it gets more only if there is room.
-  private static let recoveryBytes = 32 * 1024 * 1024
+  /// The memory that a rollback, an undo or a recovery waits for, because its request does not show what it needs. Once
+  /// it runs, it gets more only if there is room.
+  private var firstPlanBytes: Int { min(32 * 1024 * 1024, context.member.memory.capacity / 2) }
 
   /// Serves `AtomicRequest.path`. POST applies the body, and GET describes apply sets.
   func serveApply() throws(APIError) {
@@ -31,8 +32,11 @@ extension KubernetesCall {
       MemoryEstimate.apply(bytes: request.body.count), context.member.memory.largest
     )
     guard bytes <= largest else { throw APIError(MemoryShortage.tooLarge(bytesMax: largest)) }
+
     // The plan also reads the objects that it replaces.
-    try enqueue(on: apply.store, reserving: bytes + bytes / 2) { () async throws(APIError) in
+    let reserved =
+      if case .rollBack = parsed.operation { firstPlanBytes } else { bytes + bytes / 2 }
+    try enqueue(on: apply.store, reserving: reserved) { () async throws(APIError) in
       try await self.execute(parsed, apply)
     }
   }
@@ -52,8 +56,7 @@ extension KubernetesCall {
     let recovery = ServerRecovery(
       store: MemberObjectStore(context, author: try writeOptions(.create).author),
       audit: objectAudit(isDryRun: false), user: requester, authorizer: authorizer)
-    let bytes = min(Self.recoveryBytes, context.member.memory.capacity / 2)
-    try enqueue(on: recovery.store, reserving: bytes) { () async throws(APIError) in
+    try enqueue(on: recovery.store, reserving: firstPlanBytes) { () async throws(APIError) in
       self.respond(200, try await recovery.run(parsed).value.json)
     }
   }

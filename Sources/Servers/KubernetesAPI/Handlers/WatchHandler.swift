@@ -8,6 +8,7 @@ internal import KeelsonKubernetesRuntime
 internal import KeelsonKubernetesWebhooks
 internal import KeelsonMVCC
 internal import KeelsonMember
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonRequests
@@ -225,18 +226,40 @@ final class WatchHandler: @unchecked Sendable {
   private func readHistory(_ stream: WatchStream) {
     if isReading { return }
     isReading = true
-    continueHistory(stream, mayTakeLong: false)
+
+    let admission = call.context.member.memory.request(
+      ChunkLimits.firstReservationBytes, for: .response
+    ) { memory in
+      self.call.responder.execute {
+        guard let memory else { return self.resumeLater() }
+        self.continueHistory(stream, mayTakeLong: false, holding: memory)
+      }
+    }
+    switch admission {
+    case .granted(let memory): continueHistory(stream, mayTakeLong: false, holding: memory)
+    case .queued: break
+    case .refused: resumeLater()
+    }
   }
 
-  private func continueHistory(_ stream: WatchStream, mayTakeLong: Bool) {
+  /// - Parameter memory: held until the events are written, from when on they count as unsent bytes.
+  private func continueHistory(
+    _ stream: WatchStream, mayTakeLong: Bool, holding memory: MemoryReservation
+  ) {
     let isAccepted = call.submit(in: .stream, isLong: mayTakeLong) {
       let isDone = stream.readHistory(mayTakeLong: mayTakeLong)
       self.call.responder.execute {
-        if isDone { self.resume() } else { self.continueHistory(stream, mayTakeLong: true) }
+        guard isDone else {
+          return self.continueHistory(stream, mayTakeLong: true, holding: memory)
+        }
+        withExtendedLifetime(memory) { self.resume() }
       }
     }
-    if isAccepted { return }
-    // The reader queue is full. Retry later instead of making the client restart its watch.
+    if !isAccepted { resumeLater() }
+  }
+
+  /// Retries when the memory or the reader queue is full, instead of making the client restart its watch.
+  private func resumeLater() {
     call.responder.schedule(afterSeconds: ChunkLimits.retrySeconds) { [weak self] in self?.resume()
     }
   }

@@ -36,6 +36,7 @@ extension Store: WatchSource {
     if from.rawValue < state.withLock({ $0.floor }) { throw .compacted }
     let end = min(through, completeRevision)
     if var slice = recent.slice(from: from, through: end, maxEvents: maxEvents, longest: longest) {
+      shortenToReadLimit(&slice)
       try completePrevious(of: &slice.events)
       return slice
     }
@@ -45,9 +46,40 @@ extension Store: WatchSource {
     let (floor, engineRevision) = state.withLock { ($0.floor, $0.engineRevision) }
     let found = try readHistory(from: from, through: min(end, engineRevision), maxEvents, longest)
     guard let (records, last) = found else { return nil }
-    let events = try withPrevious(records, floor: floor)
+    let slice = try withPrevious(records, through: last, floor: floor)
     if from.rawValue < state.withLock({ $0.floor }) { throw .compacted }
-    return WatchEventSlice(events: events, through: last)
+    return slice
+  }
+
+  /// Counts the previous versions that one read loads. A small tombstone can have a large one.
+  private struct PreviousBytes {
+    let limit: Int
+    private var total = 0
+    private var transaction = Revision.zero
+
+    init(limit: Int) { self.limit = limit }
+
+    /// Returns the revision with which the read ends, if it has no room for the transaction of `next`.
+    func end(before next: Record) -> Revision? {
+      total > limit && next.revision.main != transaction ? transaction : nil
+    }
+
+    mutating func add(_ previous: Record?, of record: Record) {
+      total += previous?.byteCount ?? 0
+      transaction = record.revision.main
+    }
+  }
+
+  /// Drops the transactions whose evicted previous versions exceed `historyReadBytes`.
+  private func shortenToReadLimit(_ slice: inout WatchEventSlice) {
+    var loaded = PreviousBytes(limit: configuration.historyReadBytes)
+    for (index, event) in slice.events.enumerated() {
+      if let end = loaded.end(before: event.record) {
+        slice = WatchEventSlice(events: Array(slice.events[..<index]), through: end)
+        return
+      }
+      loaded.add(event.lacksPreviousValue ? event.previous : nil, of: event.record)
+    }
   }
 
   /// Loads the evicted values of previous versions. A previous version that was compacted becomes nil.
@@ -107,9 +139,12 @@ extension Store: WatchSource {
     return (records, last)
   }
 
-  /// Pairs each record with its previous version. Revisions are looked up under the lock, and records are read outside
-  /// it.
-  private func withPrevious(_ records: [Record], floor: Int64) throws(StoreError) -> [WatchEvent] {
+  /// Pairs each record with its previous version, until those exceed `historyReadBytes`. Revisions are looked up under
+  /// the lock, and records are read outside it.
+  private func withPrevious(_ records: [Record], through last: Revision, floor: Int64)
+    throws(StoreError) -> WatchEventSlice
+  {
+    var loaded = PreviousBytes(limit: configuration.historyReadBytes)
     var events: [WatchEvent] = []
     events.reserveCapacity(records.count)
     var rest = records[...]
@@ -120,15 +155,20 @@ extension Store: WatchSource {
         slice.map { state.predecessor(of: $0) }
       }
       for (record, position) in zip(slice, positions) {
+        if let end = loaded.end(before: record) {
+          return WatchEventSlice(events: events, through: end)
+        }
+
         var previous: Record?
         if let position, !position.isTombstone, record.revision.main.rawValue > floor {
           previous = try self.record(at: position.revision)
           if previous == nil { try checkDropped(position.revision, by: record.revision.main) }
         }
         events.append(WatchEvent(record: record, previous: previous))
+        loaded.add(previous, of: record)
       }
     }
-    return events
+    return WatchEventSlice(events: events, through: last)
   }
 }
 

@@ -18,7 +18,12 @@ struct MemoryLimitTests {
       replay: TestSettings.replay(seed: seed, filter: "MemoryLimitTests/mix"))
   }
 
-  @Test("survives", arguments: ["forty_paged_lists", "undo_of_a_busy_period"])
+  @Test(
+    "survives",
+    arguments: [
+      "forty_paged_lists", "forty_watches_of_large_deletions", "clients_that_pause",
+      "clients_that_stop_reading", "undo_of_a_busy_period",
+    ])
   func survives(_ name: String) async throws {
     try await runPythonTests("memory/limits", ["Limits.test_" + name])
   }

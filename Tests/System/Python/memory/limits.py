@@ -5,18 +5,17 @@ import json
 import os
 import random
 import re
-import ssl
 import time
 import unittest
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
-from http.client import IncompleteRead
 from pathlib import Path
 
 import grpc
 from harness import TIMEOUT_SECONDS, Case, Member, encryption, named, until
 from http_client import Connection
+from mock_server import MockServer
 
 MIB = 1 << 20
 SEED = int(os.environ.get("SEED", "1"))
@@ -27,7 +26,7 @@ ROUTES = "/apis/keelson.dev/v1"
 DATA_BYTES = MIB - 1024
 VALUE_BYTES = 3 * MIB // 2 - 1024
 BODY_BYTES = 3 * MIB - 1024
-SERVED, BUSY, TOO_LARGE, CUT_OFF = "served", "busy", "too large", "cut off"
+SERVED, BUSY, TOO_LARGE = "served", "busy", "too large"
 
 
 def core(namespace, resource):
@@ -45,6 +44,11 @@ def field(number, content):
 
 def prefix(key):
     return field(1, key + b"/") + field(2, key + b"0")
+
+
+def read_all(responses):
+    for _ in responses:
+        pass
 
 
 def memory_group(case, mebibytes):
@@ -66,7 +70,10 @@ class Requests:
     def __init__(self, case, mebibytes):
         tokens = case.folder / "tokens"
         tokens.write_text("".join(f'token{n},user{n},{n},"system:masters"\n' for n in range(CLIENTS)))
-        self.member = Member(case, f"--token-auth-file={tokens}", encryption(case.folder / "keys", ["secrets"], "a"))
+        (case.folder / "backups").mkdir()
+        self.member = Member(
+            case, f"--token-auth-file={tokens}", encryption(case.folder / "keys", ["secrets"], "a"),
+            f"--backup-target=file://{case.folder}/backups")
         self.member.wrapper = ["sh", "-c", f'echo $$ > {memory_group(case, mebibytes)}/cgroup.procs && exec "$@"', "sh"]
         self.member.start()
         self.noise = random.Random(SEED).randbytes(2 * MIB)
@@ -95,47 +102,73 @@ class Requests:
             self.member.must("DELETE", f"{core(namespace, 'configmaps')}/c{n}")
         self.deletions[namespace] = start
 
+    def add_large_values(self):
+        self.first_put = int(self.member.get("/api/v1/namespaces")["metadata"]["resourceVersion"]) + 1
+        for n in range(CLIENTS):
+            assert self.put(n) == SERVED
+
+    def add_webhook(self):
+        """The webhook replaces the data of each ConfigMap in one namespace, so its response is large too."""
+        patch = json.dumps([{"op": "add", "path": "/data/text", "value": self.text[1:DATA_BYTES]}])
+        verdict = {"allowed": True, "patchType": "JSONPatch", "patch": base64.b64encode(patch.encode()).decode()}
+
+        def respond(path, headers, review):
+            response = verdict | {"uid": review["request"]["uid"]}
+            return 200, {"apiVersion": review["apiVersion"], "kind": review["kind"], "response": response}
+
+        server = MockServer(self.member.case, respond)
+        self.fill("hooked", "configmaps", [])
+        self.member.create("/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations", named("large", webhooks=[{
+            "name": "large.example.test", "sideEffects": "None", "admissionReviewVersions": ["v1"], "timeoutSeconds": 30,
+            "clientConfig": {"url": server.url, "caBundle": base64.b64encode(server.ca.read_bytes()).decode()},
+            "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "hooked"}},
+            "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["configmaps"]}]}]))
+
+    def add_versions(self):
+        """Gives an apply set a first version of large objects, and a second one without their data."""
+        for size in DATA_BYTES, 1:
+            items = [self.config_map(f"versioned{index}", size) for index in range(2)]
+            self.member.create(f"{ROUTES}/apply?defaultNamespace=applied&applySet=app", {"apiVersion": "v1", "kind": "List", "items": items})
+
     def add_everything(self):
         self.add_releases()
         self.fill("large", "configmaps", (self.config_map(f"c{n}", DATA_BYTES) for n in range(CLIENTS)))
         self.fill("applied", "configmaps", [])
         self.widgets = self.member.define("widgets", "Widget")
-        for n in range(CLIENTS):
-            assert self.put(n) == SERVED
+        self.add_versions()
+        self.add_webhook()
+        self.add_large_values()
         self.add_accident("slip", 4)
         self.add_accident("disaster", 100)
 
     def send(self, n, method, path, body=None, headers=None, url=None):
         """Reads the response at about 50 MB/s, as a client that decodes it."""
         with closing(Connection(url or self.member.url, "" if url else f"token{n % CLIENTS}", self.member.tls)) as connection:
-            try:
-                response = connection.stream(method, path, body, headers)
-                start = response.read(500)
-                while response.read(MIB):
-                    time.sleep(0.02)
-            except (ConnectionError, ssl.SSLError, IncompleteRead):
-                # While others wait for memory, a member disconnects the clients that pause.
-                return CUT_OFF
+            response = connection.stream(method, path, body, headers)
+            start = response.read(500)
+            while response.read(MIB):
+                time.sleep(0.02)
         if response.status == 429:
             assert url or response.getheader("Retry-After"), start
             return BUSY
         assert response.status < 300 or response.status == 413, (response.status, start)
         return TOO_LARGE if response.status == 413 else SERVED
 
-    def call(self, method, message, is_stream=False):
+    def channel(self):
         options = [("grpc.max_receive_message_length", -1), ("grpc.use_local_subchannel_pool", 1), ("grpc.enable_http_proxy", 0)]
-        with grpc.insecure_channel(self.member.endpoint.removeprefix("http://"), options) as channel:
+        return grpc.insecure_channel(self.member.endpoint.removeprefix("http://"), options)
+
+    def call(self, method, message, read=None):
+        """`read` consumes the responses of a stream."""
+        with self.channel() as channel:
             try:
-                if is_stream:
-                    for _ in channel.unary_stream(method)(message, timeout=TIMEOUT_SECONDS):
-                        pass
+                if read:
+                    read(channel.unary_stream(method)(message, timeout=TIMEOUT_SECONDS))
                 else:
                     channel.unary_unary(method)(message, timeout=TIMEOUT_SECONDS)
             except grpc.RpcError as error:
                 if error.code() == grpc.StatusCode.INVALID_ARGUMENT and "memory" in error.details():
                     return TOO_LARGE
-                if error.code() == grpc.StatusCode.UNAVAILABLE:
-                    return CUT_OFF
                 assert error.code() == grpc.StatusCode.RESOURCE_EXHAUSTED, error
                 assert "space exceeded" not in error.details(), error
                 return BUSY
@@ -154,6 +187,10 @@ class Requests:
     def watch(self, n):
         return self.send(n, "GET", core("large", "configmaps") + "?watch=true&timeoutSeconds=2")
 
+    def watch_deletions(self, n):
+        """The record of a deletion is small, but its event has the whole object."""
+        return self.send(n, "GET", f"{core('disaster', 'configmaps')}?watch=true&timeoutSeconds=2&resourceVersion={self.deletions['disaster']}")
+
     def get(self, n):
         return self.send(n, "GET", f"{core('large', 'configmaps')}/c{n % CLIENTS}")
 
@@ -163,6 +200,9 @@ class Requests:
     def create(self, n):
         body = json.dumps(self.secret(f"new{n}", DATA_BYTES)).ljust(BODY_BYTES)
         return self.send(n, "POST", core("default", "secrets"), body)
+
+    def create_through_webhook(self, n):
+        return self.send(n, "POST", core("hooked", "configmaps") + "?dryRun=All", self.config_map(f"h{n}", DATA_BYTES))
 
     def create_dense(self, n):
         """Small values take many times their size once they are decoded."""
@@ -185,6 +225,13 @@ class Requests:
     def apply_most_objects(self, n):
         return self.apply(n, count=10_000, size=100)
 
+    def rollback(self, n):
+        return self.send(n, "POST", f"{ROUTES}/apply?namespace=applied&applySet=app&rollbackTo=1&dryRun=All&diff=true")
+
+    def backup(self, n):
+        self.member.create(f"{ROUTES}/backups", named(f"b{n}", apiVersion="keelson.dev/v1", kind="Backup"))
+        return SERVED
+
     def undo(self, n, namespace="slip", **fields):
         body = {"objects": [{"resource": "configmaps"}], "at": self.deletions[namespace], "dryRun": True}
         return self.send(n, "POST", f"{ROUTES}/recover", body | {"undo": {"namespace": namespace}} | fields)
@@ -204,7 +251,31 @@ class Requests:
         return self.call("/etcdserverpb.KV/Range", prefix(b"large") + bytes([3 << 3, 20]))
 
     def range_stream(self, _):
-        return self.call("/etcdserverpb.KV/RangeStream", prefix(b"large"), is_stream=True)
+        return self.call("/etcdserverpb.KV/RangeStream", prefix(b"large"), read_all)
+
+    def range_stream_with_pause(self, _):
+        def read(responses):
+            next(responses)
+            time.sleep(4)
+            read_all(responses)
+
+        return self.call("/etcdserverpb.KV/RangeStream", prefix(b"large"), read)
+
+    def watch_keys(self, key, start):
+        """Reads 20 MiB of past events, with their previous values."""
+        def read(responses):
+            count = 0
+            while count < 20 * MIB:
+                count += len(next(responses))
+
+        creation = prefix(key) + bytes([3 << 3]) + varint(start) + bytes([6 << 3, 1])
+        return self.call("/etcdserverpb.Watch/Watch", field(1, creation), read)
+
+    def etcd_watch(self, _):
+        return self.watch_keys(b"large", self.first_put)
+
+    def etcd_watch_deletions(self, _):
+        return self.watch_keys(b"/registry/configmaps/disaster", int(self.deletions["disaster"]) + 1)
 
     def gateway_range(self, n):
         body = {"key": base64.b64encode(b"large/").decode(), "range_end": base64.b64encode(b"large0").decode(), "limit": 4}
@@ -218,7 +289,7 @@ class Requests:
         return self.batch(n, count=64)
 
     def snapshot(self, _):
-        return self.call("/etcdserverpb.Maintenance/Snapshot", b"", is_stream=True)
+        return self.call("/etcdserverpb.Maintenance/Snapshot", b"", read_all)
 
     def metric(self, name):
         """Returns the sum over all labels."""
@@ -231,6 +302,8 @@ class Requests:
 ORDINARY = [
     Requests.page, Requests.page_of_large_objects, Requests.whole_list, Requests.watch, Requests.get, Requests.patch,
     Requests.create, Requests.delete_collection, Requests.history, Requests.apply, Requests.undo,
+    Requests.watch_deletions, Requests.create_through_webhook, Requests.rollback, Requests.backup,
+    Requests.etcd_watch, Requests.etcd_watch_deletions,
     Requests.put, Requests.range, Requests.range_stream, Requests.gateway_range, Requests.batch, Requests.snapshot]
 # It may refuse these for good.
 EXTREME = [
@@ -261,6 +334,10 @@ class Limits(Case):
         peak = re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{requests.member.process.child.pid}/status").read_text())[1]
         print(f"{mebibytes} MiB, peak resident {int(peak) >> 10} MiB: {sorted(outcomes.items())}")
 
+        def phases():
+            return {backup.get("status", {}).get("phase") for backup in requests.member.get(f"{ROUTES}/backups")["items"]}
+
+        until(lambda: phases() == {"Completed"}, "the backups")
         for n, kind in enumerate(ORDINARY, len(kinds)):
             until(lambda: requests.metric("keelson_request_memory_bytes") == 0, "the release of all reservations")
             self.assertEqual(kind(requests, n), SERVED, kind.__name__)
@@ -283,6 +360,30 @@ class Limits(Case):
             names += [item["metadata"]["name"] for item in page["items"] if item["metadata"]["namespace"] == "releases"]
             token = page["metadata"].get("continue")
         self.assertEqual(names, sorted(f"s{n}" for n in range(300)))
+
+    def test_forty_watches_of_large_deletions(self):
+        requests = Requests(self, 256)
+        requests.add_accident("disaster", 100)
+        requests.add_large_values()
+        outcomes = self.together(requests, [Requests.watch_deletions, Requests.etcd_watch_deletions, Requests.etcd_watch] * (CLIENTS // 3))
+        self.assertEqual({outcome for _, outcome in outcomes}, {SERVED})
+
+    def test_clients_that_pause(self):
+        requests = Requests(self, 256)
+        requests.add_large_values()
+        self.assertIn(("range_stream_with_pause", SERVED), self.together(requests, [Requests.range_stream_with_pause] * CLIENTS))
+        self.assertGreater(requests.metric("keelson_delayed_requests_total"), 0)
+        self.assertEqual(requests.metric("keelson_stalled_connections_total"), 0)
+
+    def test_clients_that_stop_reading(self):
+        requests = Requests(self, 256)
+        requests.add_large_values()
+        channels = [self.enterContext(requests.channel()) for _ in range(CLIENTS)]
+        streams = [channel.unary_stream("/etcdserverpb.KV/RangeStream")(prefix(b"large")) for channel in channels]
+        until(lambda: requests.metric("keelson_delayed_requests_total") > 0, f"{len(streams)} streams to fill the budget")
+
+        self.assertEqual(requests.range_stream(0), SERVED)
+        self.assertGreater(requests.metric("keelson_stalled_connections_total"), 0)
 
     def test_undo_of_a_busy_period(self):
         requests = Requests(self, 256)
