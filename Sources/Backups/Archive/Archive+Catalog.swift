@@ -6,13 +6,18 @@ public enum CatalogScope: Hashable, Sendable {
   case all
   /// The few full backups around a point, with their segments.
   case near(RestorePoint)
-  /// The first full backup, and the part near the newest state: enough to tell where a timeline
-  /// starts and ends. If one of these backups is unusable, it is the whole timeline.
-  case ends
+  /// The first full backup, and so many of the newest with their segments: enough to tell where a
+  /// timeline starts and ends. If one of these backups is unusable, it is the whole timeline.
+  case firstAndNewest(Int)
   /// So many of the newest full backups, with their segments.
   case newest(Int)
   /// The full backup with an ID, and all later segments.
   case backup(String)
+
+  /// The least that tells where a timeline starts and ends.
+  public static let ends = CatalogScope.firstAndNewest(1)
+
+  fileprivate var hasFirst: Bool { if case .firstAndNewest = self { true } else { false } }
 
   fileprivate typealias Name = (id: String, seconds: Int64, revision: Revision)
 
@@ -22,9 +27,9 @@ public enum CatalogScope: Hashable, Sendable {
     func around(_ index: Int?) -> ArraySlice<Name> { all.prefix((index ?? -1) + 3).suffix(5) }
     switch self {
     case .all: return all[...]
-    case .newest(let count): return all.suffix(count)
+    case .newest(let count), .firstAndNewest(let count): return all.suffix(count)
     case .backup(let id): return all.drop { $0.id != id }.prefix(2)
-    case .near(.latest), .ends: return all.suffix(3)
+    case .near(.latest): return all.suffix(3)
     case .near(.revision(let revision)): return around(all.lastIndex { $0.revision < revision })
     case .near(.time(let time)): return around(all.lastIndex { $0.seconds <= time.seconds })
     }
@@ -60,7 +65,7 @@ extension Archive {
     of timeline: TimelineID, _ scope: CatalogScope = .all, previous: TimelineCatalog? = nil
   ) throws -> TimelineCatalog {
     let catalog = try listing(of: timeline, scope, previous: previous).excludingBad()
-    guard scope == .ends, !catalog.damaged.isEmpty || catalog.marks.contains(.shared) else {
+    guard scope.hasFirst, !catalog.damaged.isEmpty || catalog.marks.contains(.shared) else {
       return catalog
     }
     return try self.catalog(of: timeline, .all, previous: catalog)
@@ -95,7 +100,7 @@ extension Archive {
 
     let selected = scope.select(names)
     var unread: [CatalogScope.Name] = []
-    let first = names[..<selected.startIndex].prefix(scope == .ends ? 1 : 0)
+    let first = names[..<selected.startIndex].prefix(scope.hasFirst ? 1 : 0)
     for name in first + selected {
       let isUnchanged = [name.id + ".json", name.id + ".data"].allSatisfy {
         catalog.backupObjects[$0] == previous?.backupObjects[$0]

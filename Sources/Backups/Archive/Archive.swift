@@ -43,12 +43,17 @@ public struct Archive: Sendable {
       return plan
     }
 
-    let near = try catalogs(only: timeline, backup.map(CatalogScope.backup) ?? .near(point))
-    if let catalog = try? Self.select(among: near, for: point, backup),
-      let plan = try? catalog.plan(to: point, from: backup)
-    {
-      return try known(plan, in: catalog)
+    // A listing takes a request for each thousand segments, so it widens only if that is needed.
+    let nearby: [CatalogScope] = point == .latest ? [.newest(1), .near(point)] : [.near(point)]
+    for scope in backup.map({ [.backup($0)] }) ?? nearby {
+      let found = try catalogs(only: timeline, scope)
+      if let catalog = try? Self.select(among: found, for: point, backup),
+        let plan = try? catalog.plan(to: point, from: backup)
+      {
+        return try known(plan, in: catalog)
+      }
     }
+
     let all = try catalogs(only: timeline)
     if PlantedBug.isPossible, hasFallbackBug, all.count > 1 { return try all[0].plan(to: .latest) }
 

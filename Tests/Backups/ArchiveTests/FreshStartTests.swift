@@ -36,7 +36,7 @@ struct FreshStartTests {
     let backups = try [2, 4, 6, 8, 10].map { try sample.backup(at: $0) }
     for revision in Int64(3)...11 { try sample.segment(revision...revision) }
     let catalog = try sample.archive.catalogs(.ends)[0]
-    #expect(catalog.segments.map(\.end.revision.rawValue) == Array(6...11))
+    #expect(catalog.segments.map(\.end.revision.rawValue) == Array(10...11))
     #expect(catalog.knownRanges.first?.start.revision == Revision(2))
     #expect(catalog.knownRanges.last?.end.revision == Revision(11))
 

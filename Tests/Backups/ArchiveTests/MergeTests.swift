@@ -60,6 +60,23 @@ struct MergeTests {
     }
   }
 
+  @Test("lists no segments before the full backup for a restore of the newest state")
+  func oldSegments() throws {
+    func requests(oldSegments count: Int64) throws -> Int {
+      let sample = try SampleArchive(encrypted: false)
+      try sample.backup(at: 1)
+      for revision in 2...count { try sample.segment(revision...revision) }
+      try sample.backup(at: count, records: [SampleArchive.record(count)])
+      try sample.segment(count + 1...count + 1)
+
+      let before = sample.target.requestCount.load(ordering: .relaxed)
+      #expect(try sample.restore().records.last == SampleArchive.record(count + 1))
+      _ = try sample.archive.catalogs(.ends)
+      return sample.target.requestCount.load(ordering: .relaxed) - before
+    }
+    #expect(try requests(oldSegments: 1_100) == requests(oldSegments: 2))
+  }
+
   @Test("needs few requests after a year")
   func year() throws {
     let (sample, count) = (try SampleArchive(encrypted: false), 4 * 365 as Int64)

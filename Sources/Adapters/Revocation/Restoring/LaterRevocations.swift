@@ -50,7 +50,12 @@ package final class LaterRevocations {
       let isLater =
         isOwn
         ? plan.point != .latest : catalog.ranges.last.map { $0.endTime > plan.base.time } ?? true
-      if isLater { try read(catalog, isOwn: isOwn, in: archive, checkIsRunning) }
+      guard isLater else { continue }
+
+      // The given catalog may lack the older backups that stand in for a damaged one.
+      let wider = try archive.catalog(
+        of: catalog.timeline, .firstAndNewest(Self.attemptsMax), previous: catalog)
+      try read(wider, isOwn: isOwn, in: archive, checkIsRunning)
     }
   }
 

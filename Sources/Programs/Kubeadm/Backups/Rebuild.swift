@@ -134,7 +134,7 @@ package struct Rebuild {
 extension Archive {
   /// Returns the voters of the newest timeline, which may still run.
   package func lastVoters() throws -> VoterList? {
-    try catalogs(.near(.latest)).last.flatMap { try voters(of: $0.timeline)?.list }
+    try catalogs(.ends).last.flatMap { try voters(of: $0.timeline)?.list }
   }
 
   /// Writes the copy that was current at a Unix time below a new folder.
@@ -157,7 +157,7 @@ extension Archive {
 
   /// Returns the files with which a plan's timeline has last run.
   func clusterFiles(for plan: RestorePlan) throws -> ClusterFiles {
-    let catalogs = try catalogs(.near(.latest))
+    let catalogs = try catalogs(.ends)
     let replaced = catalogs.dropLast().first { $0.timeline == plan.base.timeline }
     let end = replaced?.ranges.last?.endTime.seconds ?? .max
     guard let copy = try clusterFilesCopy(at: end) else {
