@@ -359,7 +359,7 @@ topologySpreadConstraints: []
 priorityClassName: ""
 # How long a stopping member keeps serving, while Services and load balancers drop it. At most half of the grace period applies.
 shutdownDelaySeconds: 5
-# Time for that delay, to close open calls and to flush all data to disk.
+# Time for that delay, to close open calls and to flush all data to disk. For up to a third of it, a member first waits until the others have a quorum without it.
 terminationGracePeriodSeconds: 60
 # Containers that run before the member.
 initContainers: []

@@ -169,10 +169,16 @@ package struct ClusterInspection: Sendable {
           .error, "\(Failure(error).message); --metrics-urls names other addresses", cause: error)
       }
     }
-    if let split = Self.problems(in: reports, where: { $0 == "two_histories" }) {
-      throw Failure(.error, split)
-    }
+    if let fault = Self.quorumFault(in: reports) { throw Failure(.error, fault) }
     return reports
+  }
+
+  /// Returns why a quorum cannot rely on all voters, although they respond.
+  static func quorumFault(in reports: [Report]) -> String? {
+    if let stalled = reports.first(where: { $0.metrics["disk_stalled"] == 1 }) {
+      return "the disk of \(stalled.name) hangs; repair it before you stop or remove another member"
+    }
+    return problems(in: reports) { $0 == "two_histories" }
   }
 
   static func checkKubernetes(_ reports: [Report]) -> Verdict {

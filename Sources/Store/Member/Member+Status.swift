@@ -13,6 +13,7 @@ extension Member {
     let logicalBytes = store.logicalBytes
     // Read before the revision, which must not be one from before the arrival of the data.
     let errors = shared.statusErrors
+    let hasData = shared.hasData.load(ordering: .acquiring)
     return MemberStatus(
       cluster: self.cluster, member: id,
       leader: MemberID(shared.leader.load(ordering: .relaxed)),
@@ -20,7 +21,7 @@ extension Member {
       commitIndex: LogIndex(shared.commitIndex.load(ordering: .relaxed)),
       appliedIndex: LogIndex(shared.appliedIndex.load(ordering: .relaxed)),
       flushedIndex: LogIndex(shared.flushedIndex.load(ordering: .relaxed)),
-      revision: store.currentRevision,
+      revision: hasData ? store.currentRevision : .zero,
       // Report at least the logical size: changes that the engine has not flushed take about that space in the log.
       sizeOnDiskBytes: max(store.engine.sizeOnDisk, logicalBytes), logicalBytes: logicalBytes,
       quotaBytes: configuration.quotaBytes,

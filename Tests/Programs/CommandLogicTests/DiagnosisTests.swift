@@ -100,6 +100,14 @@ struct DiagnosisTests {
     #expect(inspection(expectsBackups: true).checkBackups(reports("", "")).outcome == .failed)
   }
 
+  @Test("`cluster check` fails for a disk that hangs, and not for one that is slow")
+  func disks() {
+    let slow = #"problem{name="disk_slow"} 1,disk_stalled "#
+    #expect(ClusterInspection.quorumFault(in: reports("", slow + "0")) == nil)
+    let fault = ClusterInspection.quorumFault(in: reports("", slow + "1"))
+    #expect(fault?.hasPrefix("the disk of m1 hangs") == true)
+  }
+
   @Test("`cluster check` fails without a connection")
   func unreachable() async throws {
     var inspection = inspection()

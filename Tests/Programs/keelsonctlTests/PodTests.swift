@@ -201,3 +201,27 @@ struct PodStartTests {
     }
   }
 }
+
+@Suite("a pod that is deleted")
+struct PodShutdownTests {
+  private func waits(replicas: Int = 3, safety: Int?, readiness: Int? = 200) async throws -> Bool {
+    let shutdown = PodShutdown(pod: try pod(0, "replicas=\(replicas)")) { path in
+      (path == "/readyz/safe_to_stop" ? safety : readiness).map { ($0, "") }
+    }
+    return await shutdown.reasonToWait() != nil
+  }
+
+  @Test("waits while the quorum needs its member")
+  func needed() async throws {
+    #expect(try await waits(safety: 503))
+    #expect(try await !waits(safety: 200))
+  }
+
+  @Test("does not wait in vain")
+  func inVain() async throws {
+    #expect(try await !waits(replicas: 1, safety: 503))
+    #expect(try await !waits(replicas: 2, safety: 503))
+    #expect(try await !waits(safety: 503, readiness: 503))
+    #expect(try await !waits(safety: nil))
+  }
+}

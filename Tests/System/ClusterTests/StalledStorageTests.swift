@@ -42,6 +42,12 @@ struct StalledStorageTests {
       try await stalled.isReady("/readyz/safe_to_stop")
     }
 
+    let check = try await run(
+      try Programs.ours("keelsonctl"),
+      ["--endpoints", others[0].endpoint, "cluster", "check", "--voters", "3"])
+    #expect(check.code != 0)
+    #expect((check.output + check.errors).contains(stalled.name))
+
     let id = try await others[1].memberID
     let error = await #expect(throws: CallStatus.self) {
       try await client.call(
@@ -56,12 +62,13 @@ struct StalledStorageTests {
     #expect(try await !others[0].isReady("/readyz/safe_to_stop"))
   }
 
-  @Test("has an error in its status until it has the cluster's data")
+  @Test("has an error and no revision in its status until it has the cluster's data")
   func withoutData() async throws {
     let node = cluster.nodes[0]
     try cluster.start(node)
     let status = try await eventually("a status") { await node.status() }
     #expect(status.errors.contains("the member does not have the cluster's data yet"))
+    #expect(status.header.revision == 0)
 
     for other in cluster.nodes.dropFirst() { try cluster.start(other) }
     try await waitUntil("a status without errors", seconds: 60) {

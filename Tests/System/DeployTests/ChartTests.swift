@@ -130,6 +130,10 @@ struct ChartTests {
         #expect(request["port"] == "metrics", "\(name): \(probe)")
         #expect(request["scheme"].isAbsent, "\(name): \(probe)")
       }
+
+      let hook = chart.member["lifecycle"]["preStop"]["exec"]["command"].texts
+      #expect(hook.starts(with: ["keelsonctl", "pod", "pre-stop"]), "\(name)")
+      #expect(hook.last?.hasSuffix(":\(Int(port))") == true, "\(name)")
     }
   }
 

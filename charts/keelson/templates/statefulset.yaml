@@ -216,6 +216,17 @@ spec:
               path: /readyz?include=kubernetes&include=disk
               port: metrics
             {{- toYaml .Values.readinessProbe | nindent 12 }}
+          lifecycle:
+            # A rollout ignores the disruption budget, so the member waits while the quorum needs it.
+            preStop:
+              exec:
+                command:
+                  - keelsonctl
+                  - pod
+                  - pre-stop
+                  - --command-timeout={{ max 1 (div .Values.terminationGracePeriodSeconds 3) }}s
+                  - /etc/keelson/start/settings
+                  - http://{{ ternary "127.0.0.1" .Values.listenAddress (eq .Values.listenAddress "0.0.0.0") }}:{{ .Values.metrics.port }}
           {{- with .Values.resources }}
           resources:
             {{- toYaml . | nindent 12 }}

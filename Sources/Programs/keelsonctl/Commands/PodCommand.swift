@@ -11,7 +11,7 @@ struct PodCommand: AsyncParsableCommand {
     commandName: "pod",
     abstract: "Starts and checks members in the pods of the Helm chart.",
     examples: ["keelsonctl pod ready http://localhost:2381"],
-    subcommands: [PodStart.self, PodReady.self])
+    subcommands: [PodStart.self, PodReady.self, PodPreStop.self])
 }
 
 struct PodStart: AsyncParsableCommand {

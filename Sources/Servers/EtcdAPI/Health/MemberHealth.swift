@@ -51,6 +51,9 @@ package final class MemberHealth: Sendable {
         ([("problem", ByteString($0.rawValue))], present.contains($0) ? 1 : 0)
       }
     }
+    registry.computed(
+      "keelson_disk_stalled", help: "1 while the log or the engine has stopped completing writes."
+    ) { member.stalledStorage == nil ? 0 : 1 }
   }
 
   /// Reads the replica's state, so that probes never lag behind it. The replica logs its changes.

@@ -1,0 +1,24 @@
+/// Decides whether a pod that Kubernetes deletes should keep its member running a little longer.
+package struct PodShutdown {
+  /// Returns the response of one of the member's probes, or nil if there is none.
+  package typealias Probe = (_ path: String) async -> (status: Int, text: String)?
+
+  private let pod: PodSettings
+  private let probe: Probe
+
+  package init(pod: PodSettings, probe: @escaping Probe) {
+    self.pod = pod
+    self.probe = probe
+  }
+
+  /// Returns why the member should not stop now, or nil if a wait would gain nothing.
+  package func reasonToWait() async -> String? {
+    // Fewer than three members never have a quorum without one of them.
+    guard pod.replicas >= 3 else { return nil }
+    guard let safety = await probe("/readyz/safe_to_stop"), safety.status == 503 else { return nil }
+
+    // If the cluster does not work with this member either, its restart may be the repair.
+    let isServing = await probe("/readyz?include=disk")?.status == 200
+    return isServing ? safety.text : nil
+  }
+}

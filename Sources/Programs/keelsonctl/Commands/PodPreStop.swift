@@ -1,0 +1,51 @@
+internal import ArgumentParser
+internal import KeelsonDescriptors
+internal import KeelsonHTTPTransport
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMember
+internal import KeelsonPodBootstrap
+
+struct PodPreStop: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "pre-stop",
+    abstract: "Waits until the pod's member is safe to stop, for at most --command-timeout.",
+    usage: "keelsonctl pod pre-stop <settings> <URL>",
+    discussion: """
+      It waits while the cluster would lose its quorum without this member. It does not wait in a \
+      release of one or two members, or if the member does not serve.
+      """,
+    examples: ["keelsonctl pod pre-stop /etc/keelson/start/settings http://localhost:2381"])
+
+  @Argument(help: ArgumentHelp("The file, and the member's metrics port.", valueName: "settings"))
+  var words: [String] = []
+
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
+
+  /// A probe waits for up to seven seconds for a quorum.
+  private static let probeSeconds = 8.0
+
+  func run() async throws {
+    guard words.count == 2, case .host(let host, let port) = try MemberURL(words[1]).place else {
+      throw Failure.badArguments("pod pre-stop requires a file with settings, and a URL")
+    }
+    guard let text = Descriptor.contents(of: words[0]) else { throw Failure.ofSystem(words[0]) }
+    let environment = Subprocess.environment
+    let pod = try PodSettings(
+      String(decoding: text, as: UTF8.self), podName: environment["POD_NAME"] ?? "")
+
+    let shutdown = PodShutdown(pod: pod) { path in
+      let response = try? await HTTPResponse.fetch(
+        path, from: .tcp(host: host, port: port), tls: nil, seconds: Self.probeSeconds)
+      return response.map { ($0.status, String(decoding: $0.body, as: UTF8.self)) }
+    }
+    let timeout = try Settings(global, environment: environment).commandTimeout
+    let deadline = ContinuousClock.now + timeout
+    while let reason = await shutdown.reasonToWait() {
+      // The kubelet records this failure in an event, and stops the member anyway.
+      guard ContinuousClock.now < deadline else {
+        throw Failure(.error, "the member is not safe to stop: \(reason)")
+      }
+      try await Task.sleep(for: .milliseconds(500))
+    }
+  }
+}
