@@ -13,6 +13,10 @@ JSON, PROTOBUF = "application/json", "application/vnd.kubernetes.protobuf"
 WINDOW = 2**31 - 1
 
 
+def unzipped(body: bytes) -> bytes:
+    return gzip.decompress(body) if body.startswith(b"\x1f\x8b") else body
+
+
 class Client:
     """One connection, for one request at a time."""
 
@@ -85,9 +89,11 @@ class Client:
         self.attempt(method, path, body, kind, accept)
         return self.status < 300
 
+    def text(self, path: str, accept: str = JSON) -> bytes:
+        return unzipped(self.call("GET", path, accept=accept))
+
     def json(self, method: str, path: str, body: object = b"") -> Any:
-        response = self.call(method, path, body)
-        return json.loads(gzip.decompress(response) if response.startswith(b"\x1f\x8b") else response)
+        return json.loads(unzipped(self.call(method, path, body)))
 
 
 class Watch:

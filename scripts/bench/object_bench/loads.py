@@ -8,14 +8,21 @@ from harness import CRDS, named, until
 from object_bench import samples
 from object_bench.client import JSON, PROTOBUF, Client, Watch
 from object_bench.samples import GROUP, Object, name
-from object_bench.server import APPLY, MERGE, METADATA, POD_RULES, STRATEGIC, TABLE, Request, Server, scope
+from object_bench.server import APPLY, JSON_PATCH, MERGE, METADATA, POD_RULES, STRATEGIC, TABLE, Request, Server, scope
 
 Maker = Callable[[int, int], Object]
 FORMS = {"as protobuf": PROTOBUF, "as protobuf without gzip": PROTOBUF, "as JSON": JSON, "metadata": METADATA, "as a table": TABLE}
+DISCOVERY = f"{JSON};g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
+OPENAPI_PROTOBUF = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf"
+PUBLICATION_SECONDS = 0.2
 
 
 def getter(path: Callable[[int], str] | str, accept: str = JSON, zipped: bool = True) -> Request:
     return lambda client, number: client.call("GET", path if isinstance(path, str) else path(number), accept=accept, zipped=zipped)
+
+
+def creator(path: str, make: Callable[[int], Object]) -> Request:
+    return lambda client, number: client.call("POST", path, make(number))
 
 
 def applier(path: str, make: Callable[[int], Object], manager: str = "pipeline", suffix: str = "") -> Request:
@@ -30,7 +37,11 @@ def status_patcher(path: str, make: Callable[[int], Object], kind: str = STRATEG
 
 def lists(server: Server, title: str, path: str, *forms: str) -> None:
     for form in forms:
-        server.row(f"{title}: list {form}, each", getter(path, FORMS[form], "gzip" not in form), each=server.objects, workers=1)
+        request = getter(path, FORMS[form], "gzip" not in form)
+        # Keelson caches the rows of tables, and the objects that a list has decrypted.
+        if form == "as a table":
+            server.row(f"{title}: first list {form}, each", request, 1, each=server.objects, workers=1)
+        server.row(f"{title}: list {form}, each", request, each=server.objects, workers=1)
 
 
 def initial_events(server: Server, title: str, path: str, accept: str) -> None:
@@ -123,16 +134,30 @@ def routes(server: Server) -> None:
     custom_writes(server, "route with CEL rules", samples.ROUTES, samples.route, samples.route_status)
 
 
+def release_selector(server: Server, path: str) -> Request:
+    """Returns Helm's request for the ten Secrets of one release."""
+    names = server.objects // 10
+    return getter(lambda number: f"{path}?labelSelector=owner%3Dpackager,name%3Drelease-{number % names}", PROTOBUF)
+
+
 def secrets(server: Server) -> None:
-    title, path, names = "release Secret (80 kB)", f"/api/v1/namespaces/{server.namespace()}/secrets", server.objects // 10
-    server.row(f"{title}: create", lambda client, number: client.call("POST", path, samples.release(number)), server.objects)
+    title, path = "release Secret (80 kB)", f"/api/v1/namespaces/{server.namespace()}/secrets"
+    server.row(f"{title}: create", creator(path, samples.release), server.objects)
     update = server.updater(path, PROTOBUF)
     server.writes(f"{title}: update", path, update)
     server.row(f"{title}: get", getter(lambda number: f"{path}/{name(number % server.objects)}", PROTOBUF))
-    selected = getter(lambda number: f"{path}?labelSelector=owner%3Dpackager,name%3Drelease-{number % names}", PROTOBUF)
-    server.row(f"{title}: list 10 of {server.objects} by labels", selected, workers=1)
+    server.row(f"{title}: list 10 of {server.objects} by labels", release_selector(server, path), workers=1)
     lists(server, title, path, "metadata", "as a table")
     server.writes(f"{title}: update, 20 watches", path, watched(server, path, update, PROTOBUF, [""] * 20), workers=1)
+
+
+def encrypted(server: Server) -> None:
+    """Both servers encrypt Secrets in this group. The peer keeps them in its memory in clear text."""
+    for title, make in (("encrypted Secret (4 kB)", samples.certificate), ("encrypted release Secret (80 kB)", samples.release)):
+        path = f"/api/v1/namespaces/{server.namespace()}/secrets"
+        server.row("", creator(path, make), server.objects)
+        lists(server, title, path, "as a table", "metadata", "as protobuf", "as protobuf without gzip")
+        server.row(f"{title}: list 10 of {server.objects} by labels", release_selector(server, path), workers=1)
 
 
 def policy(namespace: str) -> dict[str, Object]:
@@ -186,6 +211,23 @@ def admission(server: Server) -> None:
     admitted(server, "4 mutating and 2 validating webhooks", mutating=4, validating=2)
 
 
+def published_change(server: Server, crd: Callable[[int], str], document: Callable[[int], str], accept: str = JSON) -> Request:
+    """Returns a request that changes a CRD, and ends when a document shows the change.
+
+    One server builds its documents when a CRD changes, and the other when they are requested, so only the sum can be compared.
+    """
+    def request(client: Client, number: int) -> None:
+        mark = samples.mark(next(server.serial))
+        client.call("PATCH", f"{CRDS}/{crd(number)}", [
+            {"op": "add", "path": "/spec/names/shortNames", "value": [mark]},
+            {"op": "add", "path": "/spec/versions/0/schema/openAPIV3Schema/description", "value": mark}], JSON_PATCH)
+        # The peer publishes in the background. A request that comes too early would be counted against it.
+        time.sleep(PUBLICATION_SECONDS)
+        until(lambda: mark.encode() in client.text(document(number), accept), "the change of a CRD", PUBLICATION_SECONDS)
+
+    return request
+
+
 def definitions(server: Server) -> None:
     count = server.objects // 5
 
@@ -193,17 +235,21 @@ def definitions(server: Server) -> None:
         client.call("POST", CRDS, samples.cloud_definition(number))
         until(lambda: client.succeeds("GET", f"/apis/g{number % 8}.{GROUP}/v1/cloud{number}s"), "the CRD")
 
-    def first(path: str, accept: str) -> Request:
-        return lambda client, _: until(lambda: client.succeeds("GET", path, accept=accept), path)
+    def changed(number: int) -> str:
+        return f"cloud{number}s.g{number}.{GROUP}"
+
+    def group_document(number: int) -> str:
+        return f"/openapi/v3/apis/g{number}.{GROUP}/v1"
 
     server.row("CRD (150 kB): create, and list its objects", define, count)
-    for title, path, accept in (
-        ("discovery", "/apis", f"{JSON};g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"),
-        ("OpenAPI v3 of a group", f"/openapi/v3/apis/g0.{GROUP}/v1", JSON),
-        ("OpenAPI v2", "/openapi/v2", "application/com.github.proto-openapi.spec.v2@v1.0+protobuf"),
-    ):
-        server.row(f"{title}: first request", first(path, accept), 1, workers=1)
-        server.row(f"{title}: again", getter(path, accept), workers=1)
+    # Each of the eight groups is changed once, so no request finds a part of its OpenAPI document in a cache.
+    for title, document, accept in (("discovery", lambda _: "/apis", DISCOVERY), ("OpenAPI v3 of a group", group_document, JSON)):
+        server.row(f"{title}: change a CRD, and the first request", published_change(server, changed, document, accept), 8, workers=1)
+        server.row(f"{title}: again", getter(document(0), accept), workers=1)
+
+    server.row("OpenAPI v2: first request", lambda client, _: until(
+        lambda: client.succeeds("GET", "/openapi/v2", accept=OPENAPI_PROTOBUF), "OpenAPI v2"), 1, workers=1)
+    server.row("OpenAPI v2: again", getter("/openapi/v2", OPENAPI_PROTOBUF), workers=1)
     server.row("CRD (150 kB): list metadata, each", getter(CRDS, METADATA), each=count, workers=1)
 
 
@@ -230,8 +276,9 @@ def growth(server: Server) -> None:
 
     path, body = server.pods(server.namespace())
     server.row("", lambda client, number: client.call("POST", path, body(number), PROTOBUF, PROTOBUF), 10_000)
-    server.row("a `!=` selector that rejects 10,000 pods", getter(f"{path}?labelSelector=team!%3Dcheckout", PROTOBUF), workers=1)
+    for operator, selector in (("!=", "team!%3Dcheckout"), ("!label", "!team"), ("label", "canary")):
+        server.row(f"a `{operator}` selector that rejects 10,000 pods", getter(f"{path}?labelSelector={selector}", PROTOBUF), workers=1)
 
 
 GROUPS: dict[str, Callable[[Server], None]] = {
-    load.__name__: load for load in (pods, workloads, custom, routes, secrets, admission, definitions, growth)}
+    load.__name__: load for load in (pods, workloads, custom, routes, secrets, encrypted, admission, definitions, growth)}

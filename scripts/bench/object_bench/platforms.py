@@ -7,18 +7,14 @@ from harness import CRDS, named, service, until
 
 from object_bench import samples
 from object_bench.client import JSON, Client, Watch
-from object_bench.loads import getter, watched
+from object_bench.loads import OPENAPI_PROTOBUF, creator, getter, published_change, watched
 from object_bench.samples import GROUP, Object, name
-from object_bench.server import MERGE, TABLE, Request, Server, scope
+from object_bench.server import MERGE, TABLE, Server, scope
 
 ADMISSION = "/apis/admissionregistration.k8s.io/v1"
 NAMESPACES = "/api/v1/namespaces"
-OPENAPI_FORMS = (JSON, "application/com.github.proto-openapi.spec.v2@v1.0+protobuf")
+OPENAPI_FORMS = (JSON, OPENAPI_PROTOBUF)
 SETTINGS = {f"key{number}": samples.checksum(number) for number in range(30)}
-
-
-def creator(path: str, make: Callable[[int], Object]) -> Request:
-    return lambda client, number: client.call("POST", path, make(number))
 
 
 def labeled(number: int, labels: Object, **fields: object) -> Object:
@@ -50,7 +46,8 @@ def crds(server: Server, scale: int) -> None:
     server.rows[f"{title}: MiB of memory, all"] = server.mebibytes() - before
 
     server.row(f"{title}: list as a table, each", getter(f"{CRDS}?resourceVersion=0", TABLE), each=count, workers=1)
-    server.row(f"{title}: first OpenAPI v3 of a group", getter(lambda number: f"/openapi/v3/apis/p{number}.{GROUP}/v1"), 10, workers=1)
+    change = published_change(server, lambda n: f"part{5 * n}s.p{n}.{GROUP}", lambda n: f"/openapi/v3/apis/p{n}.{GROUP}/v1")
+    server.row(f"{title}: change one, and the first OpenAPI v3 of its group", change, 10, workers=1)
     for row, requests in (("", 2), (f"{title}: OpenAPI v2 as JSON and protobuf in turn, all", 6)):
         server.row(row, lambda client, number: client.call("GET", "/openapi/v2", accept=OPENAPI_FORMS[number % 2]), requests, workers=1)
     server.row(f"{title}: metrics, all", getter("/metrics", "text/plain"), workers=1)

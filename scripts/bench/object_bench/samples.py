@@ -109,6 +109,11 @@ def release(number: int, size: int = 45_000) -> Object:
     return {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "type": f"{GROUP}/release.v1", "data": {"release": data}}
 
 
+def certificate(number: int) -> Object:
+    """A Secret with the size of a certificate and its key, and the labels of a release."""
+    return release(number, 3_000) | {"type": "Opaque"}
+
+
 def source(number: int) -> Object:
     return {"repository": "https://git.example/shop/deploy.git", "path": f"apps/shop-{number}"}
 

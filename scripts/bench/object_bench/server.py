@@ -16,6 +16,7 @@ from object_bench.samples import GROUP, Object, name
 from object_bench.webhooks import Webhooks
 
 APPLY, MERGE, STRATEGIC = "application/apply-patch+yaml", "application/merge-patch+json", "application/strategic-merge-patch+json"
+JSON_PATCH = "application/json-patch+json"
 TABLE = f"{JSON};as=Table;v=v1;g=meta.k8s.io"
 METADATA = ",".join(f"{form};as=PartialObjectMetadataList;g=meta.k8s.io;v=v1" for form in (PROTOBUF, JSON))
 POD_RULES = [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE", "UPDATE"], "resources": ["pods"]}]
