@@ -128,7 +128,8 @@ class Requests:
         """Gives an apply set a first version of large objects, and a second one without their data."""
         for size in DATA_BYTES, 1:
             items = [self.config_map(f"versioned{index}", size) for index in range(2)]
-            self.member.create(f"{ROUTES}/apply?defaultNamespace=applied&applySet=app", {"apiVersion": "v1", "kind": "List", "items": items})
+            body = {"apiVersion": "v1", "kind": "List", "items": items}
+            self.member.create(f"{ROUTES}/apply?defaultNamespace=applied&applySet=app", body)
 
     def add_everything(self):
         self.add_releases()
@@ -189,7 +190,8 @@ class Requests:
 
     def watch_deletions(self, n):
         """The record of a deletion is small, but its event has the whole object."""
-        return self.send(n, "GET", f"{core('disaster', 'configmaps')}?watch=true&timeoutSeconds=2&resourceVersion={self.deletions['disaster']}")
+        query = f"?watch=true&timeoutSeconds=2&resourceVersion={self.deletions['disaster']}"
+        return self.send(n, "GET", core("disaster", "configmaps") + query)
 
     def get(self, n):
         return self.send(n, "GET", f"{core('large', 'configmaps')}/c{n % CLIENTS}")
