@@ -44,7 +44,7 @@ struct StalledStorageTests {
 
     let check = try await run(
       try Programs.ours("keelsonctl"),
-      ["--endpoints", others[0].endpoint, "cluster", "check", "--voters", "3"])
+      ["--endpoints", others[0].endpoint, "cluster", "check", "--voters=3", "--timeout=0s"])
     #expect(check.code != 0)
     #expect((check.output + check.errors).contains(stalled.name))
 
