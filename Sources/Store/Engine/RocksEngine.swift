@@ -20,7 +20,8 @@ public final class RocksEngine: Engine {
   public struct Options: Sendable {
     /// The size at which a memtable is flushed. Up to three memtables may be held in memory.
     public var memtableBytes = 32 << 20
-    public var blockCacheBytes = 64 << 20
+    /// Small, because the store caches the values in use, and the kernel the files.
+    public var blockCacheBytes = 8 << 20
     /// The number of level-0 files that triggers a compaction into level 1.
     public var level0Files = 4
     /// The target size of a level-1 file. A compaction rewrites the last file: a 1 KiB put costs 2.5 µs of CPU time in

@@ -3,6 +3,11 @@ public enum StoreLimits {
   public static let leaseSeconds: Int64 = 9_000_000_000
   /// The size of the cache of recent records that all watches share. Slower watches read history from the engine.
   public static let recentRecordBytes = 32 * 1024 * 1024
+  /// The size to which that cache shrinks when its changes are 15 to 30 seconds old, without the Kubernetes API.
+  public static let agedRecordBytes = 4 * 1024 * 1024
+  /// The size of the current keys and values up to which a member without the Kubernetes API keeps all values in
+  /// memory. A larger store keeps those that were used twice in ten minutes, and reads the others from disk.
+  public static let smallStoreBytes: Int64 = 32 * 1024 * 1024
   /// The number of revisions whose authors stay in memory, where backups find them even after a compaction. Older
   /// authors are read from disk.
   public static let recentAuthors = 16_384

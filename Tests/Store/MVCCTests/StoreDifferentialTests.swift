@@ -39,6 +39,7 @@ struct Differential {
       configuration.wholeLoadBytes = -1
       configuration.minEvictedValueBytes = 1
       configuration.memoryBytes = [1_000, 20_000, .max][writer.dice.below(3)]
+      configuration.smallStoreBytes = [nil, 0, 2_000][writer.dice.below(3)]
     }
     self.configuration = configuration
     store = try Store(engine: engine, configuration: configuration)
@@ -161,6 +162,7 @@ struct Differential {
     if writer.dice.chance(20) { _ = store.writeTombstones() }
     if writer.dice.chance(30) { _ = store.compactSlice() }
     if writer.dice.chance(20) { _ = store.evictValues() }
+    if writer.dice.chance(10) { store.beginPeriod() }
     if writer.dice.chance(2) { _ = try store.flush() }
     if writer.dice.chance(4) { _ = try store.purge() }
     if writer.dice.chance(1) { try settle() }

@@ -8,6 +8,7 @@ struct SizeWorkload: Workload {
   private struct Figures {
     var loadedMebibytes = 0.0
     var restartedMebibytes = 0.0
+    var scanMicroseconds = 0.0
     var getMicroseconds = 0.0
     var putMicroseconds = 0.0
     var restartAfterTerm: [Double] = []
@@ -15,8 +16,8 @@ struct SizeWorkload: Workload {
 
     var cells: [String] {
       [loadedMebibytes, restartedMebibytes].map { $0.rounded(to: 0) }
-        + [getMicroseconds, putMicroseconds, restartAfterTerm.median, restartAfterKill.median].map(
-          \.brief)
+        + [scanMicroseconds, getMicroseconds, putMicroseconds].map(\.brief)
+        + [restartAfterTerm.median, restartAfterKill.median].map(\.brief)
     }
   }
 
@@ -24,16 +25,16 @@ struct SizeWorkload: Workload {
     var table = Table(
       title: "How the figures grow with the keys",
       text: """
-        Each key of 1 KiB is put once, in order, by 8 × 32 clients. Then linearizable gets and puts \
-        are measured at 10 × 10.
+        Each key of 1 KiB is put once, in order, by 8 × 32 clients. A scan then reads each value once, \
+        in pages of 1,000. Then linearizable gets of 1,000 keys, and puts of all, are measured at 10 × 10.
 
         A restart is measured from the start of the program to its first response to a read, with \
         all keys. The table has the median of several rounds. Memory is that of the idle server, \
-        after it has read all values.
+        after a scan. The loaded server first rests for 40 s.
         """,
       columns: [
-        "keys", "", "resident MiB, loaded", "restarted", "get: CPU µs", "put: CPU µs",
-        "restart after SIGTERM, s", "after SIGKILL, s",
+        "keys", "", "resident MiB, loaded", "restarted", "scan: CPU µs for a key", "get: CPU µs",
+        "put: CPU µs", "restart after SIGTERM, s", "after SIGKILL, s",
       ])
     let names = ["size-10k", "size-100k", "size-1m"]
     let counts = bench.isQuick ? [1_000, 10_000, 30_000] : [10_000, 100_000, 1_000_000]
@@ -65,8 +66,14 @@ struct SizeWorkload: Workload {
     let keys = KeySpace("size", count: count, valueBytes: 1_024)
     let idleSeconds = bench.isQuick ? 2.0 : 20
     try await bench.fill(server, keys)
-    try await server.readAll(keys)
     try await server.waitUntilIdle(seconds: idleSeconds)
+
+    let beforeScan = try server.cpuSeconds()
+    try await server.readAll(keys)
+    figures.scanMicroseconds = (try server.cpuSeconds() - beforeScan) * 1e6 / Double(count)
+
+    // Both servers return unused memory to the system only after a while.
+    try await Task.sleep(for: .seconds(2 * idleSeconds))
     figures.loadedMebibytes = server.memory.residentMebibytes
 
     let shape = LoadShape(connections: 10, depth: 10)

@@ -236,6 +236,7 @@ final class SimulatedMember {
     configuration.minEvictedValueBytes = 1
     // Vary the memory budget by member, so that a store caches all of its values, a few, or none.
     configuration.memoryBytes = [Int.max, 100_000, 0][Int(id.rawValue % 3)]
+    if id.rawValue / 3 % 2 == 1 { configuration.smallStoreBytes = 0 }
     #if DEBUG || PLANTED_BUGS
       configuration.plantedBug = plantedBug
     #endif
@@ -275,6 +276,7 @@ final class SimulatedMember {
     guard flush == nil, let store = replica?.store, let engine = store.engine as? MemoryEngine
     else { return nil }
     try store.writeToEngine()
+    store.beginPeriod()
     while store.evictValues() {}
     try engine.beginFlush()
     flush = (engine, store.engineIndex)

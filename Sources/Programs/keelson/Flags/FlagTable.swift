@@ -231,7 +231,8 @@ extension FlagDefinition {
     works(
       "memory-budget", .size, "0", .storage,
       "Memory for keys and values. Beyond this budget, large values stay on disk. 0"
-        + " means half of the available memory, or an eighth if that is less than 1 GiB."),
+        + " means half of the available memory, or an eighth if that is less than 1 GiB."
+        + " Without this flag and the Kubernetes API, unused values also stay on disk."),
     works(
       "snapshot-count", .number, "10000", .storage,
       "Number of applied entries after which the Raft log is compacted. 0 means 10000."),

@@ -24,8 +24,8 @@ extension KeyIndex {
       var hasRemainingValues = false
       for slot in 0..<leaf.count where leaf.isLive(slot) {
         let record = leaf.record(at: slot)
-        guard let bare = record.withoutValue(from: minimum) else { continue }
-        guard canEvict(record) else {
+        guard record.hasEvictableValue(from: minimum) else { continue }
+        guard canEvict(record), let bare = record.withoutValue(from: minimum) else {
           hasRemainingValues = true
           continue
         }
@@ -38,14 +38,14 @@ extension KeyIndex {
   }
 
   /// Restores an evicted value from a record that was read from the engine. Returns nil if the record is no longer the
-  /// newest of its key, or if the value is already in memory.
-  mutating func takeValue(of record: Record) -> Exchange? {
+  /// newest of its key, if the value is already in memory, or if the predicate rejects the record in the index.
+  mutating func takeValue(of record: Record, if isWanted: (Record) -> Bool) -> Exchange? {
     unsafe record.withKey { key in
       let leaf = unsafe leaf(of: key)
       let position = unsafe leaf.search(key)
       guard position.found, leaf.isLive(position.slot) else { return nil }
       let old = leaf.record(at: position.slot)
-      guard old.lacksValue, old.revision == record.revision else { return nil }
+      guard old.lacksValue, old.revision == record.revision, isWanted(old) else { return nil }
       var whole = record
       if record.previous !== old.previous {
         // If the record has another `KeyHistory`, it was read before a snapshot was installed, and is stale.
@@ -59,6 +59,7 @@ extension KeyIndex {
   }
 
   private func exchange(_ leaf: Node, _ slot: Int, _ record: Record) {
+    record.use = leaf.record(at: slot).use
     let old = unsafe leaf.records[slot]
     unsafe leaf.records[slot] = Unmanaged.passRetained(record.storage)
     unsafe old.release()

@@ -20,6 +20,8 @@ final class RecentRecords: Sendable {
     var engineRevision: Revision
     /// The revision up to which events have been published to watches, if there are any.
     var published = Revision(.max)
+    /// The revision up to which changes are so old that few readers still need them.
+    var aged = Revision.zero
 
     /// Accounts for the size of an added event, or of a removed one if `sign` is -1.
     mutating func count(_ event: WatchEvent, _ sign: Int = 1) {
@@ -138,6 +140,9 @@ final class RecentRecords: Sendable {
 
   private static let releasedAtOnce = 32 << 20
 
+  /// Lets later evictions shrink the buffer to `StoreLimits.agedRecordBytes`, up to `revision`.
+  func setAged(through revision: Revision) { state.withLock { $0.aged = revision } }
+
   /// Records the revision up to which watches have been notified. Later events are not evicted.
   func setPublished(_ revision: Revision) { state.withLock { $0.published = revision } }
 
@@ -149,7 +154,9 @@ final class RecentRecords: Sendable {
     _ take: (WatchEvent) -> Void = { _ in }
   ) -> Bool {
     var (left, bytesLeft) = (bound, bytes)
-    while state.byteCount > maxBytes, let oldest = state.events.first,
+    let agedBytes = min(maxBytes, StoreLimits.agedRecordBytes)
+    while state.byteCount > agedBytes, let oldest = state.events.first,
+      state.byteCount > maxBytes || oldest.revision.main <= state.aged,
       oldest.revision.main <= min(state.engineRevision, state.published)
     {
       if left == 0 || bytesLeft <= 0 { return false }

@@ -26,6 +26,8 @@ public struct Record: @unchecked Sendable {
     /// The number of writes since the key was created, starting at 1. 0 in a tombstone.
     public let version: Int64
     public let lease: LeaseID
+    /// With `isTombstone`, this fits into the padding before `previous`.
+    fileprivate var use = KeyUse()
     public let isTombstone: Bool
     /// The key's older versions, including those from before a deletion. Nil if there were none.
     public fileprivate(set) var previous: KeyHistory?
@@ -234,6 +236,14 @@ public struct Record: @unchecked Sendable {
   /// The key's older versions. Only the store accesses them, under its lock.
   var previous: KeyHistory? { unsafe field { unsafe $0.pointee.previous } }
 
+  /// The recent use of the key. Only the store accesses it, under its lock.
+  var use: KeyUse {
+    get { unsafe field { unsafe $0.pointee.use } }
+    nonmutating set {
+      unsafe storage.withUnsafeMutablePointerToHeader { unsafe $0.pointee.use = newValue }
+    }
+  }
+
   public static func === (left: Record, right: Record) -> Bool { left.storage === right.storage }
 
   /// The revision of the write that created this version.
@@ -304,18 +314,29 @@ public struct Record: @unchecked Sendable {
     return Self.overhead + Int(stored)
   }
 
-  /// Returns a copy without the value, or nil if the value is shorter than `minimum` or cannot be evicted.
+  /// Returns whether the record has a value of at least `minimum` bytes that follows its key.
+  func hasEvictableValue(from minimum: Int) -> Bool {
+    let followsKey = unsafe field {
+      unsafe $0.pointee.keyOffset + $0.pointee.keyCount <= $0.pointee.valueOffset
+    }
+    return valueCount >= max(1, minimum) && !lacksValue && followsKey
+  }
+
+  /// Returns a copy without the value, or nil if it has no evictable value.
   func withoutValue(from minimum: Int) -> Record? {
-    let header = unsafe field { unsafe $0.pointee }
-    let isWorthIt = Int(header.valueCount) >= max(1, minimum) && !header.lacksValue
-    guard isWorthIt, header.keyOffset + header.keyCount <= header.valueOffset else { return nil }
-    let count = Int(header.valueOffset)
+    guard hasEvictableValue(from: minimum) else { return nil }
+
+    // This may run outside the store's lock, so it must not read `use`.
+    let (keyOffset, keyCount, valueOffset) = unsafe field {
+      unsafe ($0.pointee.keyOffset, $0.pointee.keyCount, $0.pointee.valueOffset)
+    }
+    let count = Int(valueOffset)
     let buffer = Storage.create(minimumCapacity: count) { _ in
       Header(
-        revision: header.revision, createRevision: header.createRevision, version: header.version,
-        lease: header.lease, isTombstone: false, previous: header.previous,
-        byteCount: header.byteCount, keyOffset: header.keyOffset, keyCount: header.keyCount,
-        valueOffset: header.valueOffset, valueCount: header.valueCount, lacksValue: true)
+        revision: revision, createRevision: createRevision, version: version, lease: lease,
+        isTombstone: false, previous: previous, byteCount: Int32(byteCount), keyOffset: keyOffset,
+        keyCount: keyCount, valueOffset: valueOffset, valueCount: Int32(valueCount),
+        lacksValue: true)
     }
     unsafe storage.withUnsafeMutablePointerToElements { source in
       unsafe buffer.withUnsafeMutablePointerToElements {

@@ -115,12 +115,12 @@ extension Store {
       state.trimRecentAuthors()
       return state.engineRevision
     }
-    recent.setWritten(revision) { configuration.canReleaseMore(heldBytes) }
+    recent.setWritten(revision) { configuration.canReleaseMore(cachedBytes) }
   }
 
-  /// Resumes evicting recent changes and their old values, after `StoreConfiguration.canReleaseMore` paused that.
+  /// Evicts the recent changes that have aged, or that stayed because `StoreConfiguration.canReleaseMore` paused that.
   public func releaseValues() {
-    recent.setWritten(.zero) { configuration.canReleaseMore(heldBytes) }
+    recent.setWritten(.zero) { configuration.canReleaseMore(cachedBytes) }
   }
 
   private func append(_ record: Record, to batch: inout EngineBatch) {

@@ -62,7 +62,7 @@ extension Store {
         first = min(first, version.revision)
         last = max(last, version.revision)
         batch.delete(.records, key: StoreLayout.recordKey(version.revision))
-        if batch.byteCount < configuration.engineBatchBytes / 4 { return }
+        if batch.byteCount < configuration.engineBatchBytes { return }
         try engine.apply(batch)
         batch.removeAll()
       }

@@ -98,13 +98,18 @@ extension Store {
       let record = unsafe bytes.withUnsafeBytes {
         unsafe state.index.live(UnsafeRawBufferPointer(rebasing: $0[range]))
       }
+      state.noteRead(of: record)
       return (record, state.revision)
     }
   }
 
   private func get(_ operation: RangeOperation) throws(StoreError) -> RangeResult {
     while true {
-      var (record, revision) = state.withLock { ($0.live(operation.keys.key), $0.revision) }
+      var (record, revision) = state.withLock { state in
+        let record = state.live(operation.keys.key)
+        state.noteRead(of: record)
+        return (record, state.revision)
+      }
       if let bare = record, bare.lacksValue, operation.wantsValues {
         guard let whole = try self.record(at: bare.revision) else {
           let newest = state.withLock { $0.live(operation.keys.key)?.revision }
@@ -124,7 +129,7 @@ extension Store {
   /// Estimates how many keys a read will visit, so that the caller can decide whether it may run on a thread that must
   /// not block. The estimate is high if the read may wait for the engine. Cost: O(log n).
   public func estimatedCost(of operation: RangeOperation) -> Int {
-    let mayWait = hasValuesInEngine && operation.wantsValues && !operation.countOnly
+    let mayWait = operation.wantsValues && !operation.countOnly && mayLackValues(of: operation)
     if operation.keys.isSingleKey, operation.revision.rawValue <= 0, !mayWait { return 1 }
     let plan = RangePlan(operation)
     let wanted = plan.fetchLast ?? plan.fetchLimit
@@ -138,6 +143,24 @@ extension Store {
       let deleted = operation.keys.isSingleKey ? 0 : state.index.keyCount - state.index.liveCount
       return 1_001 + live + deleted
     }
+  }
+
+  /// Returns whether a read may need an evicted value. It is exact for the short reads that an event loop executes.
+  private func mayLackValues(of operation: RangeOperation) -> Bool {
+    guard hasValuesInEngine else { return false }
+    let plan = RangePlan(operation)
+    if plan.fetchLast != nil { return true }
+
+    var visited = 0
+    var mayLack = false
+    state.withLock { state in
+      state.index.forEachLive(from: operation.keys.key, to: plan.end) { record in
+        visited += 1
+        mayLack = record.lacksValue || visited > configuration.rangeSliceRecords
+        return !mayLack && visited < plan.fetchLimit
+      }
+    }
+    return mayLack
   }
 
   /// Reacquires the lock, and reads the next part of the range into `slice`.

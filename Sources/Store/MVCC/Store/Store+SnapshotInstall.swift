@@ -12,8 +12,10 @@ extension Store {
   /// - Throws: `corrupt` or `engineFailed`, leaving the store unchanged.
   public func replace(with engine: any Engine) throws(StoreError) {
     var loader = StoreLoader(configuration)
-    // Load all values if they fit. The old state still serves reads, so there is no hurry.
-    let hasRoom = engine.sizeOnDisk <= configuration.memoryBytes / 2
+    // Load all values if they fit and would stay. The old state still serves reads, so there is no hurry.
+    let wantedBytes = min(
+      Int64(configuration.memoryBytes / 2), configuration.smallStoreBytes ?? .max)
+    let hasRoom = engine.sizeOnDisk <= wantedBytes
     try loader.load(
       engine, configuration.snapshotLoop,
       leavingValuesFrom: hasRoom ? .max : configuration.minEvictedValueBytes,
@@ -59,6 +61,7 @@ extension StoreState {
     deletes = last.deletes
     transactions = last.transactions
     compactedVersions = last.compactedVersions
+    period = last.period
     counters = last.counters
     for counter in counters { counter.add() }
   }

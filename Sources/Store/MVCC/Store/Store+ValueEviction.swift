@@ -2,7 +2,8 @@ internal import KeelsonEngine
 internal import KeelsonPrimitives
 internal import Synchronization
 
-/// Evicted values: current values that are only in the engine, after a large store starts or when memory is short.
+/// Evicted values: current values that are only in the engine, after a large store starts, while they are not in use,
+/// or when memory is short.
 ///
 /// The key's record in the index then has no value. A reader fetches the version from the engine, like an older one.
 /// Compaction can have removed it only if the key was written again.
@@ -19,30 +20,49 @@ extension Store {
 
   // MARK: Evicting values
 
-  /// Evicts some values if memory is over budget, and returns whether more work may remain. Blocks the writer for about
-  /// 0.05 ms.
+  /// Evicts some values that are not in use, or any if memory is over budget, and returns whether more work may remain.
+  /// Blocks the writer for about 0.05 ms.
   ///
   /// Only values that the engine already has are evicted, in key order, resuming where the last call stopped.
   public func evictValues() -> Bool {
-    if configuration.memoryBytes == .max { return false }
     // Evicted records are freed outside the lock.
     var exchanges: [KeyIndex.Exchange] = []
+    let firstRecent = recent.completeFrom
     return state.withLockForSlice(pause: configuration.pause) { state in
-      guard state.release.isDue(state.memoryBytes, configuration.memoryBytes) else {
-        // All evicted values may have been reloaded or deleted in the meantime.
-        if state.newest.withoutValue == 0 { mayLackValues.store(false, ordering: .relaxed) }
-        return false
-      }
+      // Evicted values may also have been reloaded or deleted since the last call.
+      defer { mayLackValues.store(state.newest.withoutValue > 0, ordering: .relaxed) }
       let engineRevision = state.engineRevision
-      let next = state.index.evictValues(
-        from: state.release.next, atMost: Self.sliceRecords,
-        minimum: configuration.minEvictedValueBytes,
-        canEvict: { $0.revision.main <= engineRevision }, into: &exchanges)
-      if !exchanges.isEmpty { mayLackValues.store(true, ordering: .relaxed) }
-      for exchange in exchanges { state.take(exchange) }
-      return state.release.note(
-        next, released: exchanges.count, state.memoryBytes, configuration.memoryBytes)
+
+      if state.release.isDue(state.memoryBytes, configuration.memoryBytes) {
+        let next = evict(from: state.release.next, in: &state, into: &exchanges) {
+          $0.revision.main <= engineRevision
+        }
+        return state.release.note(
+          next, released: exchanges.count, state.memoryBytes, configuration.memoryBytes)
+      }
+
+      guard !keepsUnusedValues(state), let start = state.unusedSweep.start(state.memoryBytes)
+      else { return false }
+      let period = state.period.number
+      // Evicting a value that the recent changes share would free nothing.
+      let end = min(firstRecent, engineRevision.next)
+      let next = evict(from: start, in: &state, into: &exchanges) {
+        $0.revision.main < end && !$0.use.isInUse(in: period)
+      }
+      state.unusedSweep.note(next, state.memoryBytes)
+      return next != nil
     }
+  }
+
+  private func evict(
+    from key: Bytes, in state: inout StoreState, into exchanges: inout [KeyIndex.Exchange],
+    where canEvict: (Record) -> Bool
+  ) -> Bytes? {
+    let next = state.index.evictValues(
+      from: key, atMost: Self.sliceRecords, minimum: configuration.minEvictedValueBytes,
+      canEvict: canEvict, into: &exchanges)
+    for exchange in exchanges { state.take(exchange) }
+    return next
   }
 
   // MARK: Loading values
@@ -64,7 +84,9 @@ extension Store {
   }
 
   private var hasRoom: Bool {
-    state.withLock { $0.newest.withoutValue > 0 && $0.hasRoom(configuration.memoryBytes) }
+    state.withLock {
+      $0.newest.withoutValue > 0 && keepsUnusedValues($0) && $0.hasRoom(configuration.memoryBytes)
+    }
   }
 
   private func loadValues(
@@ -96,7 +118,7 @@ extension Store {
     keep(records)
   }
 
-  /// Caches the values of records that were read from the engine, as long as they fit, and returns the size of the
+  /// Caches the values of records that were read from the engine, if they are wanted and fit, and returns the size of the
   /// cached records. Releases the lock after every `sliceRecords` records.
   @discardableResult
   func keep(_ records: [Record]) -> Int {
@@ -108,9 +130,16 @@ extension Store {
       // Replaced records are freed outside the lock.
       var exchanges: [KeyIndex.Exchange] = []
       let hasRoom = state.withLockForSlice(pause: configuration.pause) { state in
+        let keepsUnused = keepsUnusedValues(state)
+        let period = state.period.number
         for record in slice {
           if !state.hasRoom(configuration.memoryBytes) { return false }
-          guard let exchange = state.index.takeValue(of: record) else { continue }
+          let exchange = state.index.takeValue(of: record) { evicted in
+            if keepsUnused { return true }
+            evicted.use.note(in: period)
+            return evicted.use.isInUse(in: period)
+          }
+          guard let exchange else { continue }
           exchanges.append(exchange)
           state.take(exchange)
         }

@@ -95,6 +95,9 @@ public final class Store: Sendable {
   /// `memoryBytes` plus the recently replaced values that are retained for watches.
   public var heldBytes: Int { memoryBytes + recent.replacedBytes }
 
+  /// `memoryBytes` plus all recent changes, which share some of those records. When it falls, the heap has free space.
+  package var cachedBytes: Int { memoryBytes + recent.byteCount }
+
   /// The size of the records not yet written to the engine. The owner applies backpressure when it grows.
   public var unwrittenBytes: Int { state.withLock { $0.unwrittenBytes } }
 

@@ -19,8 +19,8 @@ public struct StoreConfiguration: Sendable {
   public var droppedVersions = StoreLimits.droppedVersions
   /// The maximum number of versions that one call of `Store.compactSlice` drops.
   public var compactionSliceVersions = 250
-  /// The approximate size of one engine batch.
-  public var engineBatchBytes = 4 * 1024 * 1024
+  /// The approximate size of one engine batch. It is copied twice, which is fastest within the processor's cache.
+  public var engineBatchBytes = 256 * 1024
   /// The size at which a history read for a watch stops, at the next transaction boundary.
   public var historyReadBytes = 4 * 1024 * 1024
   /// The parallel-for loop that decodes records when a store is opened. The default is sequential.
@@ -42,13 +42,16 @@ public struct StoreConfiguration: Sendable {
   public var wholeLoadBytes: Int64 = 64 * 1024 * 1024
   /// The approximate memory budget for keys and current values. Above it, `Store.evictValues` evicts large values.
   public var memoryBytes = Int.max
+  /// The size of the current versions above which values stay in memory only while they are in use. Nil keeps all that
+  /// fit `memoryBytes`, and also recent changes of any age.
+  package var smallStoreBytes: Int64?
   /// The minimum size of a value that may be evicted.
   public var minEvictedValueBytes = 256
   /// Counts the records that responses read from the engine. Without room there, a read throws `StoreError.noMemory`.
   package var requestMemory = MemoryBudget(capacity: .max)
   /// The most bytes that a command or a compaction may read from the engine. They can neither wait nor be refused.
   public var engineReadBytes = Int.max
-  /// Called on the engine thread with `Store.heldBytes`, with no lock held, after each 32 MiB or so of older values has
+  /// Called on the engine thread with `Store.cachedBytes`, with no lock held, after each 32 MiB or so of older values has
   /// been freed. Returns whether to continue freeing immediately.
   public var canReleaseMore: @Sendable (Int) -> Bool = { _ in true }
   /// Called by long operations when the store lock is contended, to yield to other threads. May sleep briefly.

@@ -63,6 +63,8 @@ extension StoreState {
         if wantsValues, record.lacksValue {
           slice.missing.append((slice.records.count, record.revision))
           slice.missingBytes += record.byteCount
+        } else if wantsValues {
+          noteRead(of: record)
         }
         slice.records.append(record)
         slice.bytes += record.byteCount

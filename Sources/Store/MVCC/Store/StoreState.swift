@@ -92,6 +92,9 @@ struct StoreState: ~Copyable {
   var usage = UsageTable()
   var historyUsage = HistoryTable()
   var release = ValueEviction()
+  var unusedSweep = UnusedValueSweep()
+  /// The number of the current period, from 1 on, and the store's revision when it began.
+  var period: (number: UInt32, start: Revision) = (1, .zero)
   var puts: Int64 = 0
   var deletes: Int64 = 0
   var transactions: Int64 = 0
@@ -118,6 +121,11 @@ struct StoreState: ~Copyable {
       revision: revision, createRevision: previous?.createRevision ?? revision.main,
       version: (previous?.version ?? 0) + 1, lease: lease, key: key, value: value,
       previous: supersede(newest, by: revision.main))
+    if let previous {
+      // A watch with `prev_kv` reads the value that the next write replaces.
+      record.use = previous.use
+      record.use.note(in: period.number)
+    }
     puts += 1
     note(record, previous: previous)
     let oldLease = previous?.lease ?? .none

@@ -36,6 +36,7 @@ final class EngineThread: @unchecked Sendable {
   private var lastError = StoreError.engineFailed(detail: "unknown error")
   private var refusedSince: MonotonicTime?
   private var compactionBegin: MonotonicTime?
+  private var nextPeriod: MonotonicTime
 
   /// `propose` is called with each revision to auto-compact. `periodic` is called about twice a second.
   init(
@@ -48,6 +49,7 @@ final class EngineThread: @unchecked Sendable {
     self.budgets = budgets
     self.clock = clock
     self.propose = propose
+    nextPeriod = clock.now() + Store.periodDuration
     compactor = AutoCompactor(
       shared.configuration.autoCompaction, quotaBytes: shared.configuration.quotaBytes,
       memory: shared.delayedWrites.memory)
@@ -88,10 +90,13 @@ final class EngineThread: @unchecked Sendable {
     shared.engineWork.writeSmallFiles()
     shared.engineWork.removeRetired()
     periodic(now)
-    let storeBytes = shared.store.heldBytes
-    shared.trimming.look(storeBytes)
+    if now >= nextPeriod {
+      shared.store.beginPeriod()
+      nextPeriod = now + Store.periodDuration
+    }
+    shared.trimming.look(shared.store.cachedBytes)
     shared.configuration.requestMemory.capacity = ResourceLimits.requestBytes(
-      of: ResourceLimits.present.memoryBytes, besideStore: storeBytes)
+      of: ResourceLimits.present.memoryBytes, besideStore: shared.store.heldBytes)
     shared.store.releaseValues()
     shared.examineLastCompaction(by: clock)
     proposeCompaction(now)
@@ -200,7 +205,7 @@ final class EngineThread: @unchecked Sendable {
         shared.engineWork.requestFlush()
         return false
       }
-      shared.trimming.look(shared.store.heldBytes)
+      shared.trimming.look(shared.store.cachedBytes)
       pause(after: clock.now() - begin)
       if shared.engineWork.isStopping { return true }
     }

@@ -28,7 +28,7 @@ final class EngineWork: Sendable {
   }
 
   /// The backlog in bytes at which the engine thread is woken immediately.
-  private static let eagerBytes = 4 * 1024 * 1024
+  private static let eagerBytes = 2 * 1024 * 1024
   private let state = Mutex(State())
   private let wake = FutexSignal()
   /// Wakes the thread that writes the tombstones of large deletions and resumes delayed writes.

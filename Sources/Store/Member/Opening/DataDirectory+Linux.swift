@@ -10,28 +10,23 @@ extension DataDirectory {
   ///
   /// - Parameters:
   ///   - syncsLog: whether the log is synced, and therefore records its synced position.
-  ///   - cacheBytes: the size of the engine's block cache.
   ///   - isTemporary: whether the engine is in memory instead.
   package init(
     _ path: String, separateLog: String? = nil,
     segmentBytes: Int = LogConfiguration.defaultSegmentBytes, syncsLog: Bool = true,
-    cacheBytes: Int = RocksEngine.Options().blockCacheBytes, isTemporary: Bool = false
+    isTemporary: Bool = false
   ) {
     self.init(
       path, separateLog: separateLog,
       layout: LogConfiguration(segmentBytes: segmentBytes, salt: 0, keepsMarks: syncsLog),
       files: LinuxFileSystem(),
       engines: isTemporary
-        ? MemoryEngineFactory(on: LinuxFileSystem()) : RocksEngineFactory(cacheBytes: cacheBytes),
+        ? MemoryEngineFactory(on: LinuxFileSystem()) : RocksEngineFactory(),
       entropy: LinuxEntropy())
   }
 }
 
 private final class RocksEngineFactory: EngineFactory {
-  private let cacheBytes: Int
-
-  init(cacheBytes: Int) { self.cacheBytes = cacheBytes }
-
   func create(_ path: String) throws(EngineError) -> any Engine {
     try RocksEngine(directory: path, options: options)
   }
@@ -42,9 +37,8 @@ private final class RocksEngineFactory: EngineFactory {
 
   private var options: RocksEngine.Options {
     var options = RocksEngine.Options()
-    // The cache and the memtables take up to 185 MiB. That shrinks below 2 GiB of memory, to 40 MiB with 512 MiB.
+    // The memtables take up to 120 MiB. That shrinks below 2 GiB of memory, to 24 MiB with 512 MiB.
     let memory = ResourceLimits.present.budgetBytes
-    options.blockCacheBytes = min(cacheBytes, memory / 16)
     options.memtableBytes = min(options.memtableBytes, max(4 << 20, memory / 64))
     return options
   }

@@ -84,6 +84,9 @@ public struct MemberConfiguration: Sendable {
   package var classifyUpdate: UpdateEffect.Classifier = { _, _, _ in nil }
   /// The approximate memory for keys and their latest values (`--memory-budget`). Further values stay in the engine.
   public var memoryBytes = Int.max
+  /// Whether a large store keeps values in memory that are not in use. The Kubernetes API lists them, whereas a
+  /// kube-apiserver has a cache of its own.
+  package var keepsUnusedValues = true
   /// The memory of requests. The member adapts its size to that of the store.
   package var requestMemory = MemoryBudget(
     capacity: ResourceLimits.requestBytes(of: ResourceLimits.present.memoryBytes, besideStore: 0))
@@ -168,8 +171,6 @@ public struct MemberConfiguration: Sendable {
   package var backsUpBeforeUpgrade = false
   /// Returns why `--force-new-cluster` must not act on this data, or nil. It may block.
   package var objectionToForcing: @Sendable (Survivor, Store) -> String? = { _, _ in nil }
-  /// The total size of the engine's block cache and write buffer.
-  public var engineCacheBytes = 64 * 1024 * 1024
   /// Whether the engine is in memory instead of RocksDB. The member starts faster, and its directory cannot be opened again.
   public var isTemporary = false
   /// The data with which a temporary member starts. Its revisions are kept.

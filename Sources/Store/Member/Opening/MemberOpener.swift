@@ -30,7 +30,7 @@ struct MemberOpener {
     let directory = DataDirectory(
       configuration.dataDirectory, separateLog: configuration.logDirectory,
       segmentBytes: configuration.logSegmentBytes, syncsLog: configuration.syncsLog,
-      cacheBytes: configuration.engineCacheBytes, isTemporary: configuration.isTemporary)
+      isTemporary: configuration.isTemporary)
     self.directory = directory
     if let source = configuration.initialData?() {
       var options = RestoreOptions()
@@ -214,6 +214,7 @@ struct MemberOpener {
     opening.storeConfiguration = { engine in
       var settings = StoreConfiguration()
       settings.memoryBytes = configuration.memoryBytes
+      if !configuration.keepsUnusedValues { settings.smallStoreBytes = StoreLimits.smallStoreBytes }
       settings.requestMemory = configuration.requestMemory
       let limits = ResourceLimits.present
       settings.engineReadBytes = limits.responseBytes
