@@ -227,7 +227,7 @@ final class WatchHandler: @unchecked Sendable {
     if isReading { return }
     isReading = true
 
-    let admission = call.context.member.memory.request(
+    let admission = context.member.memory.request(
       ChunkLimits.firstReservationBytes, for: .response
     ) { memory in
       self.call.responder.execute {
