@@ -43,8 +43,16 @@ extension RaftNode {
       for entry in request.entries[known...] { log.append(entry) }
     }
     let last = request.entries.last?.index ?? previous.index
-    log.commit(through: min(request.commit, last))
+    let commit = min(request.commit, last)
+    let isRepeated = acceptedAppend.map { $0 == (currentTerm, request.attempt, last) } ?? false
+    let onlyCommits = isRepeated && known == request.entries.count && commit > commitIndex
+    acceptedAppend = (currentTerm, request.attempt, last)
+    log.commit(through: commit)
     answerProbe(request.attempt, matching: last, from: leader)
+
+    // A response would tell the leader nothing. If the earlier one was lost, the leader asks again
+    // after a heartbeat, with a commit index that is no longer new.
+    if onlyCommits { return }
     sendWhenDurable(.appendResponse(.accepted(last)), to: leader)
   }
 

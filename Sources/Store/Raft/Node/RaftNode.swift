@@ -104,6 +104,8 @@ public struct RaftNode: Sendable {
   var forwarded: ForwardedReads
   /// The last start of replication that this member has answered without waiting for its disk.
   var answeredProbe: (term: Term, attempt: UInt32)?
+  /// The last append that this member has accepted: its term, its start of replication, and its last index.
+  var acceptedAppend: (term: Term, attempt: UInt32, last: LogIndex)?
   var commitLag = CommitLag()
   var succession = Succession()
   /// The snapshot that is being installed.
