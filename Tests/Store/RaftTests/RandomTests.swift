@@ -51,7 +51,7 @@ struct RandomTests {
   @Test(
     "find a planted bug",
     arguments: [
-      (.forgottenVote, 381), (.unconfirmedRead, 120), (.earlyOwnCount, 351), (.uncheckedAppend, 33),
+      (.forgottenVote, 751), (.unconfirmedRead, 178), (.earlyOwnCount, 370), (.uncheckedAppend, 33),
     ] as [(PlantedBug, UInt64)])
   func plantedBug(bug: PlantedBug, first: UInt64) async throws {
     // The first seed finds the bug. If a protocol change makes it miss, the search continues. A check, or one of the
