@@ -25,9 +25,9 @@ void keelson_futex_wake(uint32_t *word, int32_t count) {
 
 void keelson_thread_name(const char *name) { pthread_setname_np(pthread_self(), name); }
 
-void keelson_heap_keep(int32_t bytes) {
+void keelson_heap_keep(int32_t bytes, int32_t free_bytes) {
   mallopt(M_MMAP_THRESHOLD, bytes);
-  mallopt(M_TRIM_THRESHOLD, 2 * bytes);
+  mallopt(M_TRIM_THRESHOLD, free_bytes);
 }
 
 void keelson_heap_share(int32_t heaps) { mallopt(M_ARENA_MAX, heaps); }

@@ -11,9 +11,9 @@ void keelson_futex_wait(uint32_t *word, uint32_t expected, int64_t timeout_ns);
 /// Wakes up to `count` threads that sleep on `word`. See futex(2), FUTEX_WAKE_PRIVATE.
 void keelson_futex_wake(uint32_t *word, int32_t count);
 
-/// Serves allocations of up to `bytes` (at most 32 MiB) from the heap instead of mmap, and keeps up to twice that much
-/// free memory before trimming. See mallopt(3).
-void keelson_heap_keep(int32_t bytes);
+/// Serves allocations of up to `bytes` (at most 32 MiB) from the heap instead of mmap, and keeps up to `free_bytes` of
+/// free memory at the end of each arena. See mallopt(3).
+void keelson_heap_keep(int32_t bytes, int32_t free_bytes);
 
 /// Limits the number of malloc arenas. See M_ARENA_MAX in mallopt(3).
 void keelson_heap_share(int32_t heaps);

@@ -18,9 +18,15 @@ enum HeapPreallocation {
   /// Tunes malloc: large blocks come from the heap and are reused, and small blocks are coalesced when freed, not in
   /// bulk later.
   static func prepare() {
-    keelson_heap_keep(Int32(largestBlock))
+    keelson_heap_keep(Int32(largestBlock), Int32(2 * largestBlock))
     keelson_heap_join_at_once()
     if memoryBytes < 1 << 30 { keelson_heap_share(lowMemoryArenas) }
+  }
+
+  /// Lowers the mmap threshold once the store is loaded. A trim does not reach the free end of a
+  /// thread's arena, so a large buffer that was freed there would stay resident.
+  static func endLoading() {
+    keelson_heap_keep(Int32(min(largestBlock, 4 << 20)), Int32(2 * largestBlock))
   }
 
   /// The size of the freed small blocks that malloc has not coalesced yet.

@@ -68,6 +68,8 @@ struct MemberOpener {
     } catch {
       throw MemberError(error)
     }
+    HeapPreallocation.endLoading()
+
     // Ignore errors, because a full disk must not prevent the member from starting.
     try? directory.labelLog()
     if !configuration.isTemporary { try Self.fence(directory, log: configuration.log) }
