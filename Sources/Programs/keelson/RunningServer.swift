@@ -223,6 +223,7 @@ struct RunningServer: Sendable {
   func stop() async {
     let problem = Problem(.shuttingDown, .information, "the member is shutting down", advice: "")
     health.report([problem], from: .lifecycle)
+    member.announceStop()
     // The members may have changed within the last second.
     if member.isReady { recovery.check() }
 

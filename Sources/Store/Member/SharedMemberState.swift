@@ -84,6 +84,8 @@ final class SharedMemberState: Sendable {
 
   let term = Atomic<UInt64>(0)
   let leader = Atomic<UInt64>(0)
+  /// Whether the member is in its shutdown delay.
+  let isAboutToStop = Atomic(false)
   let commitIndex = Atomic<UInt64>(0)
   let appliedIndex = Atomic<UInt64>(0)
   let flushedIndex = Atomic<UInt64>(0)

@@ -62,6 +62,20 @@ struct StalledStorageTests {
     #expect(try await !others[0].isReady("/readyz/safe_to_stop"))
   }
 
+  @Test("because it is about to stop leaves no other member safe to stop")
+  func shutdownDelay() async throws {
+    for node in cluster.nodes { try cluster.start(node, extra: ["--shutdown-delay-duration=10m"]) }
+    try await cluster.waitUntilReady()
+    try await waitUntilAllAreSafeToStop()
+
+    cluster.nodes[0].process?.signal(SIGTERM)
+    try await waitUntil("a failing probe") {
+      try await !cluster.nodes[1].isReady("/readyz/safe_to_stop")
+    }
+    #expect(try await cluster.nodes[0].isReady("/livez"))
+    for node in cluster.nodes { node.process?.kill() }
+  }
+
   @Test("has an error and no revision in its status until it has the cluster's data")
   func withoutData() async throws {
     let node = cluster.nodes[0]

@@ -30,7 +30,9 @@ extension SharedMemberState {
   var standing: MemberStanding {
     if watchdog.stalledStorage != nil || watchdog.isHung { return .absent }
     let isReady = serves.load(ordering: .acquiring) && hasJoined.load(ordering: .acquiring)
-    let isLeaving = watchdog.isUnavailable || isStopping.load(ordering: .relaxed)
+    let isLeaving =
+      watchdog.isUnavailable || isStopping.load(ordering: .relaxed)
+      || isAboutToStop.load(ordering: .relaxed)
     return isReady && !isLeaving ? .serving : .storing
   }
 
@@ -65,6 +67,9 @@ extension SharedMemberState {
 }
 
 extension Member {
+  /// Stops counting as a member that others can rely on, although it serves until `stop`.
+  package func announceStop() { shared.isAboutToStop.store(true, ordering: .relaxed) }
+
   /// Finds out whether the cluster would go on without this member: a quorum of the other voters serves,
   /// and makes writes durable. The completion gets the reason if not, and runs on any thread.
   package func checkSafeToStop(_ completion: @escaping @Sendable (_ obstacle: String?) -> Void) {

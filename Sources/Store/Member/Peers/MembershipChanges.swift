@@ -183,8 +183,9 @@ struct MembershipChanges: Sendable {
     if rest.isEmpty || rest.count(where: \.hasStarted) < rest.count / 2 + 1 {
       return .notEnoughStarted
     }
-    // Removing a member that stores nothing cannot break the quorum.
-    if !reliable.contains(id) { return nil }
+    // Removing a member that is down cannot break the quorum. One whose engine is stalled may still
+    // acknowledge entries, and so be part of the only quorum that works.
+    if !reliable.contains(id), !isReachable(member) { return nil }
     return rest.map(\.id).count(where: reliable.contains) < rest.count / 2 + 1 ? .unhealthy : nil
   }
 
