@@ -6,8 +6,8 @@ struct MemoryAccounts {
     var use: MemoryUse
     /// The user or connection. The flows of a queue take turns.
     var flow: Int?
-    /// The round-robin round in which it gets its memory. That is later than the current round and than that of the
-    /// flow's previous request, so that new requests cannot starve queued ones.
+    /// The round-robin round in which it gets its memory. That is later than the current round and
+    /// than that of the flow's previous request, so that new requests cannot starve queued ones.
     var round = 0
     var completion: @Sendable (MemoryReservation?) -> Void
   }
@@ -62,7 +62,8 @@ struct MemoryAccounts {
     fitsOwnPart(more, use) || fitsCeiling(more, use) && fitsCommonPart(more, use)
   }
 
-  /// Whether the first request of a queue lacks room in the common part. Later requests must then leave that alone.
+  /// Whether the first request of a queue lacks room in the common part. Later requests must then
+  /// leave that alone.
   private var isCommonPartAwaited: Bool {
     waiterCount > 0
       && accounts.contains { $0.queue.first.map { fitsCeiling($0.bytes, $0.use) } ?? false }
@@ -115,7 +116,8 @@ struct MemoryAccounts {
     return granted
   }
 
-  /// The common part goes to the oldest request that is first in its queue, so that small ones cannot starve it.
+  /// The common part goes to the oldest request that is first in its queue, so that small ones
+  /// cannot starve it.
   private var next: Waiter? {
     if waiterCount == 0 { return nil }
     let heads = accounts.compactMap(\.queue.first).filter { fitsCeiling($0.bytes, $0.use) }

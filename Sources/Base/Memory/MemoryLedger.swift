@@ -17,7 +17,8 @@ package enum MemoryShortage: Error, Equatable, CustomStringConvertible {
   }
 }
 
-/// Adds up the memory of long work that finds its needs as it reads, and keeps that much reserved. Thread-safe.
+/// Adds up the memory of long work that finds its needs as it reads, and keeps that much reserved.
+/// Thread-safe.
 package final class MemoryLedger: Sendable {
   /// The ledger of the task's work. There is none outside a member.
   package static let current = TaskLocal<MemoryLedger?>(wrappedValue: nil)
@@ -48,7 +49,8 @@ package final class MemoryLedger: Sendable {
     reservation.withLock { $0 }.settle(at: 0)
   }
 
-  /// Notes that an item needs some bytes. An item that is noted again counts once, with its largest size.
+  /// Notes that an item needs some bytes. An item that is noted again counts once, with its largest
+  /// size.
   package func hold(_ bytes: Int, for item: some Hashable) throws(MemoryShortage) {
     let (name, reservation) = (item.hashValue, reservation.withLock { $0 })
     try entries.withLock { (entries) throws(MemoryShortage) in
@@ -68,7 +70,8 @@ package final class MemoryLedger: Sendable {
     }
   }
 
-  /// Runs work that keeps nothing, and then forgets the items that it has noted in the current ledger.
+  /// Runs work that keeps nothing, and then forgets the items that it has noted in the current
+  /// ledger.
   package static func forgetting<Output>(_ body: () async throws -> Output) async rethrows -> Output
   {
     let ledger = current.get()

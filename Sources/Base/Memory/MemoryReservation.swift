@@ -26,7 +26,8 @@ package final class MemoryReservation: Sendable {
   package var isRefused: Bool { refusal.load(ordering: .acquiring) }
 
   /// Reserves more memory, or returns false if there is no room now.
-  /// - Parameter isOptional: whether the holder can do without, so that the requests that wait come first.
+  /// - Parameter isOptional: whether the holder can do without, so that the requests that wait come
+  ///   first.
   package func grow(by more: Int, isOptional: Bool = false) -> Bool {
     guard more == 0 || budget.add(more, to: use, yields: isOptional) else {
       refusal.store(true, ordering: .releasing)

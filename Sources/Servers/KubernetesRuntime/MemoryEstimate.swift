@@ -3,23 +3,27 @@ package import KeelsonPrimitives
 
 /// The memory that work on an object takes at its peak. The factors are measured.
 package enum MemoryEstimate {
-  /// The size up to which a body or a stored object reserves nothing, so that small requests never wait.
+  /// The size up to which a body or a stored object reserves nothing, so that small requests never
+  /// wait.
   package static let smallBytes = 16_384
-  /// The copies that a write makes of a large value: the body, its decoded and encoded forms, the command and the
-  /// record.
+  /// The copies that a write makes of a large value: the body, its decoded and encoded forms, the
+  /// command and the record.
   private static let copies = 6
-  /// The memory of a decoded value or field name, in the copies that admission and field management make.
+  /// The memory of a decoded value or field name, in the copies that admission and field management
+  /// make.
   private static let tokenBytes = 96
   /// The longest document whose object can be stored.
   private static let documentBytes = 2 * 1024 * 1024
 
-  /// Estimates the write of a body. Small values take far more than their text, so it counts them. Cost: O(n).
+  /// Estimates the write of a body. Small values take far more than their text, so it counts them.
+  /// Cost: O(n).
   package static func write(body: Bytes, isProtobuf: Bool) -> Int {
     if isProtobuf { return write(stored: body.count, isCustom: false) }
     return copies * body.count + tokenBytes * tokens(in: body, body.indices)
   }
 
-  /// Estimates the change of an object whose content is not known. Only a custom resource can be all small values.
+  /// Estimates the change of an object whose content is not known. Only a custom resource can be
+  /// all small values.
   package static func write(stored bytes: Int, isCustom: Bool) -> Int {
     bytes * (isCustom ? 40 : 10)
   }

@@ -8,10 +8,12 @@ internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonRequests
 
-/// A request reserves its memory before it takes any lock, so no holder of memory waits for one that waits for memory.
+/// A request reserves its memory before it takes any lock, so no holder of memory waits for one
+/// that waits for memory.
 extension KubernetesCall {
   /// Returns a reservation if there is room now. Otherwise it queues the request, and returns nil.
-  /// - Parameter later: then called on the event loop. It gets nil after the request has been rejected.
+  /// - Parameter later: then called on the event loop. It gets nil after the request has been
+  ///   rejected.
   func reserve(
     _ bytes: Int, for use: MemoryUse, later: @escaping @Sendable (MemoryReservation?) -> Void
   ) -> MemoryReservation? {
@@ -38,7 +40,8 @@ extension KubernetesCall {
     if reserveMemory(bytes, for: use, later: body) { body() }
   }
 
-  /// Holds memory until the response. Returns false if the request must wait, and `later` is called in its place.
+  /// Holds memory until the response. Returns false if the request must wait, and `later` is called
+  /// in its place.
   func reserveMemory(_ bytes: Int, for use: MemoryUse, later: @escaping @Sendable () -> Void)
     -> Bool
   {
@@ -53,7 +56,8 @@ extension KubernetesCall {
   }
 
   /// Estimates the memory of a write, which is zero for a small one.
-  /// - Throws: if the body alone needs more than a request can get. A stored object must stay changeable.
+  /// - Throws: if the body alone needs more than a request can get. A stored object must stay
+  ///   changeable.
   func memoryNeeded(to verb: Verb, _ path: ObjectPath) throws(APIError) -> Int {
     var bytes = 0
     if request.body.count > MemoryEstimate.smallBytes {

@@ -2,10 +2,12 @@ internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import Synchronization
 
-/// Reserves memory for the records that one response has read from the engine, until it is released.
+/// Reserves memory for the records that one response has read from the engine, until it is
+/// released.
 ///
-/// Records that are already in memory are shared by all responses. Each response has its own copy of the others, so a
-/// few slow clients listing a store that is larger than memory could exhaust it. Used by one thread at a time.
+/// Records that are already in memory are shared by all responses. Each response has its own copy
+/// of the others, so a few slow clients listing a store that is larger than memory could exhaust
+/// it. Used by one thread at a time.
 public final class MemoryShare: Sendable {
   private let reservation: MemoryReservation
   private let count = Atomic<Int>(0)
@@ -25,7 +27,8 @@ public final class MemoryShare: Sendable {
     count.store(total, ordering: .relaxed)
   }
 
-  /// Shrinks the reservation to `maximum` bytes, after records were freed or became shared with the store.
+  /// Shrinks the reservation to `maximum` bytes, after records were freed or became shared with the
+  /// store.
   func shrink(to maximum: Int) {
     guard maximum < bytes else { return }
     reservation.settle(at: Self.reserved(of: maximum))
