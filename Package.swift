@@ -715,8 +715,8 @@ let package = Package(
     tests(
       "Store/Member",
       [
-        "Access", "Engine", "Environment", "MVCC", "Member", "Primitives", "Raft", "ReplicaCore",
-        "Simulation", "SnapshotFile", "Storage",
+        "Access", "Engine", "Environment", "LinuxEnvironment", "MVCC", "Member", "Memory",
+        "Primitives", "Raft", "ReplicaCore", "Simulation", "SnapshotFile", "Storage",
       ], exclude: ["Released"]),
     tests(
       "Backups/Jobs",

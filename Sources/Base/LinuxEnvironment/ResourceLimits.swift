@@ -36,17 +36,11 @@ public struct ResourceLimits: Hashable, Sendable {
     (memoryBytes, memorySource) = memory
   }
 
-  /// The memory size from which cache and buffer limits are computed. Below 1 GiB it is half the limit, because fixed
-  /// overhead dominates.
-  public var budgetBytes: Int { memoryBytes < 1 << 30 ? memoryBytes / 2 : memoryBytes }
+  /// How a member divides `memoryBytes`.
+  package var memoryPlan: MemoryPlan { MemoryPlan(totalBytes: memoryBytes) }
 
-  /// The store's default memory budget. Below 1 GiB it is only an eighth of the limit, to leave room for requests and
-  /// responses.
-  public var storeBytes: Int { memoryBytes < 1 << 30 ? memoryBytes / 8 : memoryBytes / 2 }
-
-  /// The memory budget for values read from disk for responses that clients have not yet received. Below 1 GiB it is
-  /// only a sixteenth of the limit.
-  public var responseBytes: Int { memoryBytes < 1 << 30 ? memoryBytes / 16 : memoryBytes / 4 }
+  /// The memory size from which cache and buffer limits are computed.
+  public var budgetBytes: Int { memoryPlan.cacheScaleBytes }
 
   /// The number of threads that can run in parallel. A quota of 1.5 CPUs allows two.
   public var threads: Int { max(1, Int(processors.rounded(.up))) }

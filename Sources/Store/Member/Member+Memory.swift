@@ -1,6 +1,5 @@
 internal import CKeelsonFutex
 internal import KeelsonEngine
-internal import KeelsonLinuxEnvironment
 internal import KeelsonMVCC
 package import KeelsonMemory
 internal import Synchronization
@@ -18,16 +17,6 @@ extension Member {
       ("engine_blocks", Int(engine?.blockCacheBytes ?? 0)),
       ("engine_memtables", Int(engine?.memtableBytes ?? 0)),
     ]
-  }
-}
-
-extension ResourceLimits {
-  /// Returns the memory for requests: what the store, the buffers and a margin of a quarter leave, but at least a
-  /// quarter. It changes in steps of 1 MiB.
-  static func requestBytes(of memoryBytes: Int, besideStore storeBytes: Int) -> Int {
-    let buffers = min(256 << 20, memoryBytes / 8 * 3)
-    let bytes = max(memoryBytes / 4, memoryBytes / 4 * 3 - buffers - storeBytes)
-    return bytes - bytes % (1 << 20)
   }
 }
 

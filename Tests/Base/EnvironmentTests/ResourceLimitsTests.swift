@@ -50,7 +50,6 @@ struct ResourceLimitsTests {
     #expect(found.threads == 2)
     #expect(found.processorsSource == "/sys/fs/cgroup/cpu.max")
     #expect(found.memoryBytes == Self.gibibyte)
-    #expect(found.storeBytes == 512 << 20 && found.responseBytes == 256 << 20)
   }
 
   @Test("parent cgroups limit a cgroup too, and the lowest limit applies")
@@ -91,7 +90,6 @@ struct ResourceLimitsTests {
     #expect(found.processors == 0.5)
     #expect(found.threads == 1)
     #expect(found.memoryBytes == Self.gibibyte / 2)
-    #expect(found.storeBytes == 64 << 20 && found.responseBytes == 32 << 20)
   }
 
   @Test("a cgroup whose path the container cannot see is the one that is mounted for it")

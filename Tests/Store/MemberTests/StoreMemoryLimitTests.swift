@@ -1,4 +1,7 @@
+import KeelsonEngine
+import KeelsonLinuxEnvironment
 import KeelsonMVCC
+import KeelsonMemory
 import KeelsonPrimitives
 import KeelsonReplicaCore
 import KeelsonTestSupport
@@ -66,6 +69,47 @@ struct StoreMemoryLimitTests {
     #expect(look(320_000, 230_001) == nil && look(320_000, 230_000) == false)
     // Here something other than the store uses the memory.
     #expect(look(3_200_000, 3_200_000) == nil)
+  }
+
+  /// Returns a store with the default budget of `plan`, after it has applied some puts.
+  private func store(in plan: MemoryPlan, puts: [(key: Int, bytes: Int)]) throws -> Store {
+    var configuration = StoreConfiguration()
+    configuration.memoryBytes = plan.storeBytes
+    let store = try Store(engine: MemoryEngine(), configuration: configuration)
+    for (key, bytes) in puts {
+      let put = PutOperation(key: Bytes("\(key)".utf8), value: Bytes(repeating: 0, count: bytes))
+      let index = store.appliedIndex.next
+      _ = try store.apply(.put(put), at: index).get()
+      store.finishBatch(appliedIndex: index)
+    }
+    return store
+  }
+
+  @Test("does not include replaced values, nor those that eviction is about to remove")
+  func values() throws {
+    let plan = MemoryPlan(totalBytes: 8_000_000)
+    let limit = StoreMemoryLimit()
+    limit.memoryBytes.store(plan.totalBytes, ordering: .relaxed)
+    let count = (plan.storeBytes + plan.engineBacklogBytes) / 11_000
+    let store = try store(in: plan, puts: (0..<3 * count).map { ($0 % count, 10_000) })
+
+    #expect(store.memoryBytes > plan.storeBytes)
+    #expect(store.heldBytes > plan.totalBytes / 4)
+    #expect(limit.look(store, residentBytes: plan.totalBytes) == nil)
+  }
+
+  @Test("does not include what requests have reserved")
+  func requests() throws {
+    let plan = MemoryPlan(totalBytes: 800_000)
+    let limit = StoreMemoryLimit()
+    limit.memoryBytes.store(plan.totalBytes, ordering: .relaxed)
+    let store = try store(in: plan, puts: (0..<1_000).map { ($0, 200) })
+    let resident = plan.plannedBytes + plan.requestBytesMin
+
+    let reservation = store.configuration.requestMemory.hold(plan.requestBytesMin, for: .response)
+    #expect(limit.look(store, residentBytes: resident) == nil)
+    reservation.settle(at: 0)
+    #expect(limit.look(store, residentBytes: resident) == true)
   }
 
   @Test("is checked after a few thousand writes, however small")

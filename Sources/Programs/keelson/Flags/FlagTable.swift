@@ -231,7 +231,8 @@ extension FlagDefinition {
     works(
       "memory-budget", .size, "0", .storage,
       "Memory for keys and values. Beyond this budget, large values stay on disk. 0"
-        + " means half of the available memory, or an eighth if that is less than 1 GiB."
+        + " means half of the available memory from 2 GiB on, a quarter of 1 GiB, and an eighth of"
+        + " 512 MiB or less."
         + " Without this flag and the Kubernetes API, unused values also stay on disk."),
     works(
       "snapshot-count", .number, "10000", .storage,

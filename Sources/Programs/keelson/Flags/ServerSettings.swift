@@ -240,7 +240,7 @@ struct ServerSettings: Sendable {
     member.quotaReserve = reserve
     member.compactsBeyondQuota = reserve != .off && !values.isGiven("auto-compaction-retention")
     let memory = Int(values.bytes("memory-budget"))
-    member.memoryBytes = memory == 0 ? ResourceLimits.present.storeBytes : memory
+    member.memoryBytes = memory == 0 ? ResourceLimits.present.memoryPlan.storeBytes : memory
     member.keepsUnusedValues = memory != 0 || !values.list("listen-kube-urls").isEmpty
     let snapshotCount = values.number("snapshot-count")
     member.snapshotCount = snapshotCount == 0 ? 10_000 : UInt64(snapshotCount)

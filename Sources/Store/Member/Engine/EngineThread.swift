@@ -95,8 +95,8 @@ final class EngineThread: @unchecked Sendable {
       nextPeriod = now + Store.periodDuration
     }
     shared.trimming.look(shared.store.cachedBytes)
-    shared.configuration.requestMemory.capacity = ResourceLimits.requestBytes(
-      of: ResourceLimits.present.memoryBytes, besideStore: shared.store.heldBytes)
+    shared.configuration.requestMemory.capacity = ResourceLimits.present.memoryPlan.requestBytes(
+      besideStore: shared.store.heldBytes)
     shared.store.releaseValues()
     shared.examineLastCompaction(by: clock)
     proposeCompaction(now)
@@ -118,7 +118,8 @@ final class EngineThread: @unchecked Sendable {
     return defragment()
   }
 
-  /// Counts a step for `DurableProgress`, unless the disk is full, and runs the work that must not wait for a long task.
+  /// Counts a step for `DurableProgress`, unless the disk is full, and runs the work that must not
+  /// wait for a long task.
   private func betweenSteps() {
     if problem == nil { shared.counters.engineSteps.add(1, ordering: .relaxed) }
     shared.engineWork.runPreparation()

@@ -1,11 +1,12 @@
 internal import KeelsonLinuxEnvironment
 internal import KeelsonMVCC
+internal import KeelsonMemory
 internal import Synchronization
 
 /// Detects when keys and leases leave too little memory for the rest of the process, or for a restart.
 ///
-/// Small values and leases always stay in memory, so only rejecting writes bounds them. Large responses also use memory
-/// temporarily, so the limit applies only while the store exceeds its own budget too. Thread-safe.
+/// Small values and leases always stay in memory, so only rejecting writes bounds them. Deleting
+/// keys does not help against large values or requests, so neither counts. Thread-safe.
 final class StoreMemoryLimit: Sendable {
   /// The approximate memory of one lease, including its expiry entry on the leader.
   private static let leaseBytes = 400
@@ -29,13 +30,26 @@ final class StoreMemoryLimit: Sendable {
   /// Rechecks the limit. Cost: some locks, and reading a small file.
   /// - Returns: whether the limit is reached, or nil if that has not changed.
   func look(_ store: Store, residentBytes: Int = ResourceLimits.residentBytes) -> Bool? {
-    let memory = memoryBytes.load(ordering: .relaxed)
-    let stored = store.heldBytes + store.statistics.leases * Self.leaseBytes
+    let plan = MemoryPlan(totalBytes: memoryBytes.load(ordering: .relaxed))
     // Hysteresis, so that a store at the limit does not flap.
-    let limit = memory / 4 * 3 - (isReached ? memory / 32 : 0)
+    let limit = plan.plannedBytes - (isReached ? plan.totalBytes / 32 : 0)
     let isReached =
-      residentBytes > limit && stored > max(memory / 4, store.configuration.memoryBytes)
+      Self.hasOutgrownBudget(store, in: plan)
+      && residentBytes - Self.requestBytes(of: store) > limit
+
     let before = reached.exchange(isReached, ordering: .relaxed)
     return before == isReached ? nil : isReached
+  }
+
+  /// Returns whether the store is larger than eviction would leave it if values were the cause.
+  private static func hasOutgrownBudget(_ store: Store, in plan: MemoryPlan) -> Bool {
+    let sizes = store.statistics
+    let stored = sizes.memoryBytes + sizes.leases * leaseBytes
+    let isSmall = stored <= plan.totalBytes / 4
+    return !isSmall && stored - plan.engineBacklogBytes > store.configuration.memoryBytes
+  }
+
+  private static func requestBytes(of store: Store) -> Int {
+    MemoryUse.allCases.reduce(0) { $0 + store.configuration.requestMemory.bytes(of: $1) }
   }
 }

@@ -89,7 +89,7 @@ public struct MemberConfiguration: Sendable {
   package var keepsUnusedValues = true
   /// The memory of requests. The member adapts its size to that of the store.
   package var requestMemory = MemoryBudget(
-    capacity: ResourceLimits.requestBytes(of: ResourceLimits.present.memoryBytes, besideStore: 0))
+    capacity: ResourceLimits.present.memoryPlan.requestBytes(besideStore: 0))
   /// The number of applied entries that triggers an engine flush and a log truncation (`--snapshot-count`).
   public var snapshotCount: UInt64 = 10_000
   /// The size of applied log that triggers an engine flush, even if `snapshotCount` is not reached.
@@ -176,7 +176,7 @@ public struct MemberConfiguration: Sendable {
   /// The data with which a temporary member starts. Its revisions are kept.
   package var initialData: (@Sendable () -> RestoreSource)?
   /// The backlog of applied bytes not yet in the engine above which writes are delayed.
-  var engineBacklogBytes = min(256 << 20, ResourceLimits.present.budgetBytes / 8)
+  var engineBacklogBytes = ResourceLimits.present.memoryPlan.engineBacklogBytes
   /// Terminates the process after an error that must not be retried, such as a failed fsync or a corrupt log or engine.
   /// The argument is a message for the operator.
   public var onFatal: @Sendable (String) -> Void

@@ -219,7 +219,7 @@ struct MemberOpener {
       if !configuration.keepsUnusedValues { settings.smallStoreBytes = StoreLimits.smallStoreBytes }
       settings.requestMemory = configuration.requestMemory
       let limits = ResourceLimits.present
-      settings.engineReadBytes = limits.responseBytes
+      settings.engineReadBytes = limits.memoryPlan.commandReadBytes
       settings.recentRecordBytes = min(settings.recentRecordBytes, limits.budgetBytes / 16)
       settings.historyReadBytes = min(settings.historyReadBytes, limits.budgetBytes / 256)
       settings.canReleaseMore = { trimming.look($0) }
