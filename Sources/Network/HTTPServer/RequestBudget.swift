@@ -14,6 +14,8 @@ struct RequestBudget: Sendable {
 
   /// The maximum size of a request that needs no reservation.
   static let shortBytes = 16_384
+  /// The memory of a fully buffered response and its JSON encoding, as a multiple of its length.
+  static let responseCopies = 3
   private static let shortestWindow = 65_536
 
   /// The error for a rejected request, as a gRPC status and as the body of an HTTP 429.
@@ -67,7 +69,7 @@ struct RequestBudget: Sendable {
 
   /// Reserves memory for a fully buffered response and its JSON encoding. Returns nil if it does not fit.
   func takeForResponse(_ bytes: Int) -> RequestAllowance? {
-    memory.take(3 * bytes, for: .response).map { RequestAllowance(bytes, $0) }
+    memory.take(Self.responseCopies * bytes, for: .response).map { RequestAllowance(bytes, $0) }
   }
 
   /// Charges already allocated bytes to the budget. Returns nil if they do not fit.
@@ -95,7 +97,7 @@ final class RequestAllowance: @unchecked Sendable {
   private var seenAt = NIODeadline.distantPast
   private var begin: NIODeadline?
 
-  fileprivate init(_ bytes: Int, _ granted: MemoryReservation?) {
+  init(_ bytes: Int, _ granted: MemoryReservation?) {
     self.bytes = bytes
     reservation = Mutex(granted)
   }

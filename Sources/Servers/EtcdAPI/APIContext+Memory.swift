@@ -1,5 +1,6 @@
 internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
 internal import KeelsonMember
 internal import KeelsonMemory
 
@@ -19,6 +20,23 @@ extension APIContext {
     case .granted(let granted): body(granted)
     case .queued: break
     case .refused: call.finish(.tooManyRequests)
+    }
+  }
+
+  /// Waits for the memory that a read has lacked and then calls `again`, or else fails the call.
+  /// Call it on the event loop.
+  func repeatRead(
+    after failed: ReadAllowance, _ call: ServerCall,
+    _ again: @escaping @Sendable (ReadAllowance) -> Void
+  ) {
+    // Reads that held memory while they wait could block each other.
+    failed.end()
+
+    switch failed.remedy {
+    case .refuse(.busy): call.finish(.noMemory)
+    case .refuse(.tooLarge(let bytesMax)): call.finish(.tooLarge(forMemory: bytesMax))
+    case .wait(let bytes, let attempt):
+      withMemory(bytes, for: .response, call) { again(ReadAllowance(for: attempt, granted: $0)) }
     }
   }
 }

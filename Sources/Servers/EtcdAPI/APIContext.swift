@@ -103,7 +103,8 @@ final class APIContext: Sendable {
       // Check the size only after authorization, because the error reveals the number of keys.
       let keys = try command.checkReads(in: member.store)
       if keys > Self.shortRangeKeys {
-        return proposeLong(command, by: author, for: call, keys: keys, completion)
+        let allowance = ReadAllowance(in: member.memory)
+        return proposeLong(command, by: author, for: call, keys: keys, allowance, completion)
       }
     } catch { return call.finish(error) }
     propose(command, by: author, for: call, completion)
@@ -113,7 +114,7 @@ final class APIContext: Sendable {
   /// afterwards.
   private func proposeLong(
     _ command: Command, by author: CommandAuthor, for call: ServerCall, keys: Int,
-    _ completion: @escaping @Sendable (CommandResult) -> Void
+    _ allowance: ReadAllowance, _ completion: @escaping @Sendable (CommandResult) -> Void
   ) {
     let store = member.store
     let (isLong, isBulk) = (keys > Self.longRangeKeys, keys > Self.bulkRangeKeys)
@@ -121,7 +122,15 @@ final class APIContext: Sendable {
       let reads: LateReads?
       do {
         _ = try command.checkReads(in: store, mayTakeLong: true)
-        reads = try LateReads(of: command, in: store)
+        reads = try allowance.cover { () throws(StoreError) in try LateReads(of: command, in: store)
+        }
+        allowance.end()
+      } catch StoreError.noMemory {
+        return call.execute {
+          self.repeatRead(after: allowance, call) {
+            self.proposeLong(command, by: author, for: call, keys: keys, $0, completion)
+          }
+        }
       } catch {
         let status = (error as? StoreError).map { CallStatus($0) } ?? error as? CallStatus
         return call.execute { call.finish(status ?? .noMemory) }

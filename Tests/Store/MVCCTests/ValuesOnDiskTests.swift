@@ -252,7 +252,10 @@ struct ValuesOnDiskTests {
 
   @Test("are not read for a write if that would exceed the response memory limit")
   func memoryOfWrites() throws {
-    let cold = try ColdStore(keys: 100, valueBytes: 100_000) { $0.engineReadBytes = 5_000_000 }
+    let cold = try ColdStore(keys: 100, valueBytes: 100_000) {
+      $0.engineReadBytes = 5_000_000
+      $0.memoryBytes = 1_000_000
+    }
     var deletion = DeleteRangeOperation(KeyRange(bytes("key/"), end: bytes("key0")))
     #expect(cold.store.hasMemory(for: .deleteRange(deletion)) == true)
     deletion.returnsPrevious = true
@@ -277,6 +280,7 @@ struct ValuesOnDiskTests {
   func quickMemory() throws {
     let cold = try ColdStore(keys: 40) {
       ($0.engineReadBytes, $0.rangeSliceRecords) = (30_000, 10)
+      $0.memoryBytes = 0
     }
     func fits(mayTakeLong: Bool = false, _ change: (inout RangeOperation) -> Void) -> Bool? {
       var range = RangeOperation(KeyRange(bytes("key/"), end: bytes("key0")))

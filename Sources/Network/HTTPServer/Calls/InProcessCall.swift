@@ -160,9 +160,13 @@ public final class InProcessCall: @unchecked Sendable {
 
   // MARK: Callbacks from ServerCall
 
+  /// Whether large responses count towards a memory budget.
+  var hasBudget: Bool { requests != nil }
+
   /// Reserves memory for a buffered response of `count` bytes. Returns false if the budget is exhausted. Thread-safe.
   func reserveBudget(forResponse count: Int) -> Bool {
     guard let requests else { return true }
+    if responseAllowance.withLock({ $0?.covers(count) ?? false }) { return true }
     guard let room = requests.takeForResponse(count) else { return false }
     responseAllowance.withLock { $0 = room }
     return true

@@ -1,4 +1,5 @@
 public import KeelsonHTTPTransport
+package import KeelsonMemory
 public import KeelsonPrimitives
 public import NIOCore
 internal import Synchronization
@@ -309,6 +310,17 @@ public final class ServerCall: @unchecked Sendable {
   /// call is in-process. Returns false if the budget is exhausted. Thread-safe.
   public func hasRoom(forBufferedResponse count: Int) -> Bool {
     local?.reserveBudget(forResponse: count) ?? true
+  }
+
+  /// Returns the memory that `hasRoom(forBufferedResponse:)` would reserve. Thread-safe.
+  package func memoryBytes(forBufferedResponse count: Int) -> Int {
+    guard count > TransportLimits.wholeResponseBytes, local?.hasBudget == true else { return 0 }
+    return RequestBudget.responseCopies * count
+  }
+
+  /// Holds memory that the method has reserved itself, until the response is sent. Thread-safe.
+  package func hold(_ memory: MemoryReservation, forBufferedResponse count: Int) {
+    local?.responseAllowance.withLock { $0 = RequestAllowance(count, memory) }
   }
 
   /// Sends the only message, encoded as the connection drains, and ends the call with OK.

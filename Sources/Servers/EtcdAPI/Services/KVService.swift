@@ -209,8 +209,10 @@ struct KVService: Sendable {
   /// Executes a cheap read on the event loop, and an expensive one on a reader thread.
   ///
   /// - Parameter confirmed: when the ReadIndex round completed, or nil if none was needed.
+  /// - Parameter granted: the memory that the read has waited for, if it has lacked some before.
   private func read(
-    _ requested: ReadOperation, _ call: ServerCall, confirmed: NIODeadline? = nil
+    _ requested: ReadOperation, _ call: ServerCall, confirmed: NIODeadline? = nil,
+    granted: ReadAllowance? = nil
   ) {
     let ongoingPermission: Authorizer.OngoingPermission
     let operation: ReadOperation
@@ -225,8 +227,9 @@ struct KVService: Sendable {
       return context.readRules(for: call, error) { read(requested, call, confirmed: confirmed) }
     }
     let inPieces = call.streamsLargeMessages
+    let allowance = granted ?? ReadAllowance(in: context.member.memory)
     if cost <= APIContext.shortRangeKeys {
-      respond(operation, call, inPieces: inPieces, on: nil)
+      respond(operation, call, within: allowance, inPieces: inPieces, on: nil)
       if let confirmed {
         context.noteDuration(of: call, ReadTimings(operation, confirmed: confirmed))
       }
@@ -236,7 +239,7 @@ struct KVService: Sendable {
       ) {
         var steps = ReadTimings(operation, confirmed: confirmed)
         steps.begun = .now()
-        respond(operation, call, inPieces: inPieces) { body in
+        respond(operation, call, within: allowance, inPieces: inPieces) { body in
           steps.read = .now()
           call.execute { [steps] in
             context.noteDuration(of: call, steps)
@@ -255,21 +258,33 @@ struct KVService: Sendable {
 
   /// Executes a read and responds. `hop` switches to the call's event loop, and is nil if the caller is already on it.
   private func respond(
-    _ operation: ReadOperation, _ call: ServerCall, inPieces: Bool, on hop: Hop?
+    _ operation: ReadOperation, _ call: ServerCall, within allowance: ReadAllowance,
+    inPieces: Bool, on hop: Hop?
   ) {
     let store = context.member.store
+    defer { allowance.end() }
+
+    func onEventLoop(_ body: @escaping @Sendable () -> Void) {
+      if let hop { hop(body) } else { body() }
+    }
+    func waitForMemory() {
+      onEventLoop {
+        context.repeatRead(after: allowance, call) { read(operation, call, granted: $0) }
+      }
+    }
     func finish(_ result: some EncodedResult, _ revision: Revision, records: Int) {
       let header = context.header(revision)
+      guard inPieces || reserveBuffer(of: result.length(header), call, allowance) else {
+        return waitForMemory()
+      }
+
       if let hop {
         self.finish(call, result, header, inPieces: inPieces, on: hop)
       } else {
         self.finish(call, result, header, records: records)
       }
     }
-    func refuse(_ status: CallStatus) {
-      if let hop { hop { call.finish(status) } } else { call.finish(status) }
-    }
-    do throws(StoreError) {
+    func execute() throws(StoreError) {
       switch operation {
       case .range(let range):
         let result = try store.range(range)
@@ -278,13 +293,34 @@ struct KVService: Sendable {
         let result = try store.range(range)
         finish(SingleRangeChunk(range: result), result.revision, records: result.records.count)
       case .transaction(let transaction):
-        guard let result = try store.read(transaction, maxBytes: ProtocolLimits.responseBytes)
-        else {
-          return refuse(.responseTooLarge)
+        let bytesMax = ProtocolLimits.responseBytes
+        guard let result = try store.read(transaction, maxBytes: bytesMax) else {
+          return onEventLoop { call.finish(.responseTooLarge) }
         }
         finish(result, result.revision, records: result.recordCount)
       }
-    } catch { refuse(CallStatus(error)) }
+    }
+
+    do throws(StoreError) {
+      try allowance.cover(execute)
+    } catch {
+      guard error == .noMemory else { return onEventLoop { call.finish(CallStatus(error)) } }
+      let records = allowance.wantedBytes
+      allowance.want(records + call.memoryBytes(forBufferedResponse: records))
+      waitForMemory()
+    }
+  }
+
+  /// Reserves the memory of a response that is buffered whole, as for the JSON gateway. Returns
+  /// false if there is no room now.
+  private func reserveBuffer(of length: Int, _ call: ServerCall, _ allowance: ReadAllowance) -> Bool
+  {
+    let bytes = call.memoryBytes(forBufferedResponse: length)
+    if bytes == 0 { return true }
+
+    guard let memory = allowance.reserve(bytes) else { return false }
+    call.hold(memory, forBufferedResponse: length)
+    return true
   }
 
   private func rangeStream(_ message: Bytes, _ call: ServerCall) {

@@ -89,7 +89,7 @@ extension Command {
     if !mayTakeLong, count > APIContext.shortRangeKeys { return count }
     guard case .store(let change) = self else { return count }
     let hasMemory = store.hasMemory(for: change, mayTakeLong: mayTakeLong)
-    if hasMemory == false { throw .noMemory }
+    if hasMemory == false { throw .tooLarge(forMemory: store.commandReadBytesMax) }
     return hasMemory == nil ? max(count, APIContext.shortRangeKeys + 1) : count
   }
 }

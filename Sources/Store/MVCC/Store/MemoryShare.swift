@@ -20,10 +20,16 @@ public final class MemoryShare: Sendable {
   /// Reserves more memory, before it is used.
   /// - Throws: `noMemory` if the budget or the maximum response size would be exceeded.
   func take(_ more: Int) throws(StoreError) {
+    let allowance = ReadAllowance.current.get()
     let total = bytes + more
-    guard total <= ProtocolLimits.responseBytes,
-      reservation.grow(by: Self.reserved(of: total) - reservation.bytes)
-    else { throw .noMemory }
+    guard total <= ProtocolLimits.responseBytes else {
+      allowance?.want(Self.reserved(of: total))
+      throw .noMemory
+    }
+
+    let missing = Self.reserved(of: total) - reservation.bytes
+    let hasRoom = allowance?.grow(reservation, by: missing) ?? reservation.grow(by: missing)
+    guard hasRoom else { throw .noMemory }
     count.store(total, ordering: .relaxed)
   }
 
@@ -35,7 +41,13 @@ public final class MemoryShare: Sendable {
     count.store(max(0, maximum), ordering: .relaxed)
   }
 
-  private static func reserved(of bytes: Int) -> Int {
+  /// Returns the most bytes that one response can reserve.
+  static func reservedBytesMax(in budget: MemoryBudget) -> Int {
+    min(budget.largest, reserved(of: ProtocolLimits.responseBytes))
+  }
+
+  /// Returns how much a response with `bytes` of records reserves.
+  static func reserved(of bytes: Int) -> Int {
     max(0, bytes - MemoryLimits.unreservedBytes)
   }
 }

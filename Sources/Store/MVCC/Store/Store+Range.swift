@@ -13,6 +13,23 @@ extension Store {
   public func range(_ operation: RangeOperation) throws(StoreError) -> RangeResult {
     rangeCount.add(1, ordering: .relaxed)
     if operation.isPlainGet { return try get(operation) }
+
+    let allowance = ReadAllowance.current.get()
+    let reservedBefore = allowance?.reservedBytes ?? 0
+    do throws(StoreError) {
+      return try readRangeDespiteCompactions(operation)
+    } catch {
+      // The read has stopped at its first slice without memory, but must wait for all of them.
+      if error == .noMemory, let allowance {
+        allowance.want(reservedBefore + MemoryShare.reserved(of: engineBytes(for: operation)))
+      }
+      throw error
+    }
+  }
+
+  private func readRangeDespiteCompactions(
+    _ operation: RangeOperation
+  ) throws(StoreError) -> RangeResult {
     for _ in 0..<Self.attempts where operation.revision.rawValue <= 0 {
       do throws(StoreError) { return try readRange(operation) } catch {
         // The revision being read was compacted meanwhile, so retry at the new current revision.

@@ -1,3 +1,4 @@
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import Synchronization
 
@@ -57,14 +58,31 @@ extension Store {
 
   // MARK: Engine reads
 
-  /// Returns whether the data that a command reads from the engine fits `engineReadBytes`. Every member reads
-  /// that data to apply the command, and again on replay, so an oversized command would crash them all.
+  /// The most bytes that a command may read from the engine. Values that would fit into the store's
+  /// budget are allowed, so that leaving unused values on disk refuses no command.
+  package var commandReadBytesMax: Int {
+    let unusedBudget = configuration.memoryBytes - memoryBytes
+    return min(max(configuration.engineReadBytes, unusedBudget), ProtocolLimits.responseBytes)
+  }
+
+  /// Returns the size of the records that a range reads from the engine, or 0 if that depends on
+  /// its filters or its sort order. Counting stops above what a response can get. Cost: O(n).
+  func engineBytes(for range: RangeOperation) -> Int {
+    if RangePlan(range).readsValuesLast { return 0 }
+    let reservedMax = MemoryShare.reservedBytesMax(in: configuration.requestMemory)
+    var needs = MemoryNeeds(store: self, mayTakeLong: true)
+    return needs.bytes(for: [.range(range)], reservedMax + MemoryLimits.unreservedBytes)
+  }
+
+  /// Returns whether the data that a command reads from the engine fits `commandReadBytesMax`.
+  /// Every member reads that data to apply the command, and again on replay, so an oversized
+  /// command would crash them all.
   ///
   /// - Parameter mayTakeLong: whether to examine every key, instead of only the first keys of each range.
   /// - Returns: nil if the examined keys are not enough to decide.
   public func hasMemory(for command: StoreCommand, mayTakeLong: Bool = true) -> Bool? {
     if !command.mayNeedEngine(hasValuesInEngine) { return true }
-    let maximum = min(configuration.engineReadBytes, ProtocolLimits.responseBytes)
+    let maximum = commandReadBytesMax
     var needs = MemoryNeeds(store: self, mayTakeLong: mayTakeLong)
     let bytes: Int
     switch command {

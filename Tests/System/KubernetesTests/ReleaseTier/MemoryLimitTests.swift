@@ -18,6 +18,23 @@ struct MemoryLimitTests {
       replay: TestSettings.replay(seed: seed, filter: "MemoryLimitTests/mix"))
   }
 
+  @Test("takes small writes during that mix, although values fill its store")
+  func fullStore() async throws {
+    try await runPythonTests(
+      "memory/limits", ["Limits.test_mix_beside_a_full_store"], environment: ["REQUESTS": "60"])
+  }
+
+  @Test(
+    "serves values from disk",
+    arguments: [
+      "concurrent_reads_wait_for_memory", "requests_that_can_never_fit",
+      "deletion_returns_values_that_fit_the_budget", "twenty_watches_of_a_deletion",
+      "four_watches_of_a_huge_deletion",
+    ])
+  func valuesOnDisk(_ name: String) async throws {
+    try await runPythonTests("memory/limits", ["ValuesOnDisk.test_" + name])
+  }
+
   @Test(
     "survives",
     arguments: [

@@ -46,6 +46,29 @@ def prefix(key):
     return field(1, key + b"/") + field(2, key + b"0")
 
 
+def nested(message, number):
+    """Yields the length-delimited fields with this number. Other fields must be of that kind, or varints."""
+    position = 0
+
+    def read_varint():
+        nonlocal position
+        value, shift = 0, 0
+        while True:
+            byte = message[position]
+            position += 1
+            value |= (byte & 127) << shift
+            shift += 7
+            if byte < 128:
+                return value
+
+    while position < len(message):
+        tag, length = read_varint(), read_varint()
+        if tag & 7 == 2:
+            position += length
+            if tag >> 3 == number:
+                yield message[position - length:position]
+
+
 def read_all(responses):
     for _ in responses:
         pass
@@ -64,6 +87,32 @@ def memory_group(case, mebibytes):
     return folder
 
 
+def confine(member, mebibytes):
+    group = memory_group(member.case, mebibytes)
+    member.wrapper = ["sh", "-c", f'echo $$ > {group}/cgroup.procs && exec "$@"', "sh"]
+
+
+def open_channel(member):
+    options = [("grpc.max_receive_message_length", -1), ("grpc.use_local_subchannel_pool", 1), ("grpc.enable_http_proxy", 0)]
+    return grpc.insecure_channel(member.endpoint.removeprefix("http://"), options)
+
+
+def metric(member, name):
+    """Returns the sum over all labels."""
+    values = re.findall(rf"^{name}(?:{{.*}})? (\S+)$", member.etcd("/metrics").content, re.MULTILINE)
+    assert values, name
+    return sum(map(float, values))
+
+
+def put_values(member, key, count, value):
+    """Writes keys with a prefix, in transactions of about 1 MB."""
+    step = min(100, MIB // len(value))
+    with open_channel(member) as channel:
+        for first in range(0, count, step):
+            puts = (field(1, b"%s/%05d" % (key, n)) + field(2, value) for n in range(first, min(count, first + step)))
+            channel.unary_unary("/etcdserverpb.KV/Txn")(b"".join(field(2, field(2, put)) for put in puts), timeout=TIMEOUT_SECONDS)
+
+
 class Requests:
     """Each method sends one kind of request once, and returns its outcome. Its argument picks the user and the object."""
 
@@ -74,7 +123,7 @@ class Requests:
         self.member = Member(
             case, f"--token-auth-file={tokens}", encryption(case.folder / "keys", ["secrets"], "a"),
             f"--backup-target=file://{case.folder}/backups")
-        self.member.wrapper = ["sh", "-c", f'echo $$ > {memory_group(case, mebibytes)}/cgroup.procs && exec "$@"', "sh"]
+        confine(self.member, mebibytes)
         self.member.start()
         self.noise = random.Random(SEED).randbytes(2 * MIB)
         self.text = self.noise.hex()
@@ -94,6 +143,10 @@ class Requests:
 
     def add_releases(self):
         self.fill("releases", "secrets", (self.secret(f"s{n}", 100_000) for n in range(300)))
+
+    def add_bulk(self, count):
+        """Adds values of 47,500 bytes, which no other request reads."""
+        put_values(self.member, b"bulk", count, self.noise[:47_500])
 
     def add_accident(self, namespace, count):
         self.fill(namespace, "configmaps", (self.config_map(f"c{n}", DATA_BYTES) for n in range(count)))
@@ -155,13 +208,9 @@ class Requests:
         assert response.status < 300 or response.status == 413, (response.status, start)
         return TOO_LARGE if response.status == 413 else SERVED
 
-    def channel(self):
-        options = [("grpc.max_receive_message_length", -1), ("grpc.use_local_subchannel_pool", 1), ("grpc.enable_http_proxy", 0)]
-        return grpc.insecure_channel(self.member.endpoint.removeprefix("http://"), options)
-
     def call(self, method, message, read=None):
         """`read` consumes the responses of a stream."""
-        with self.channel() as channel:
+        with open_channel(self.member) as channel:
             try:
                 if read:
                     read(channel.unary_stream(method)(message, timeout=TIMEOUT_SECONDS))
@@ -293,12 +342,6 @@ class Requests:
     def snapshot(self, _):
         return self.call("/etcdserverpb.Maintenance/Snapshot", b"", read_all)
 
-    def metric(self, name):
-        """Returns the sum over all labels."""
-        values = re.findall(rf"^{name}(?:{{.*}})? (\S+)$", self.member.etcd("/metrics").content, re.MULTILINE)
-        assert values, name
-        return sum(map(float, values))
-
 
 # A member with 256 MiB serves each of these when it is idle.
 ORDINARY = [
@@ -326,8 +369,9 @@ class Limits(Case):
         self.assertIsNone(requests.member.process.child.poll(), requests.member.process.log.read_text()[-2000:])
         return Counter(outcome.result() for outcome in outcomes)
 
-    def mix(self, mebibytes):
+    def mix(self, mebibytes, bulk_keys=0):
         requests = Requests(self, mebibytes)
+        requests.add_bulk(bulk_keys)
         requests.add_everything()
         generator = random.Random(SEED)
         kinds = EXTREME + ORDINARY + generator.choices(ORDINARY * 3 + EXTREME, k=REQUESTS)
@@ -335,13 +379,14 @@ class Limits(Case):
         outcomes = self.together(requests, kinds)
         peak = re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{requests.member.process.child.pid}/status").read_text())[1]
         print(f"{mebibytes} MiB, peak resident {int(peak) >> 10} MiB: {sorted(outcomes.items())}")
+        self.assertNotIn("keys and leases use too much memory", requests.member.process.log.read_text())
 
         def phases():
             return {backup.get("status", {}).get("phase") for backup in requests.member.get(f"{ROUTES}/backups")["items"]}
 
         until(lambda: phases() == {"Completed"}, "the backups")
         for n, kind in enumerate(ORDINARY, len(kinds)):
-            until(lambda: requests.metric("keelson_request_memory_bytes") == 0, "the release of all reservations")
+            until(lambda: metric(requests.member, "keelson_request_memory_bytes") == 0, "the release of all reservations")
             self.assertEqual(kind(requests, n), SERVED, kind.__name__)
 
     def test_mix_in_256_mebibytes(self):
@@ -349,6 +394,9 @@ class Limits(Case):
 
     def test_mix_in_512_mebibytes(self):
         self.mix(512)
+
+    def test_mix_beside_a_full_store(self):
+        self.mix(1024, bulk_keys=10_000)
 
     def test_forty_paged_lists(self):
         requests = Requests(self, 512)
@@ -374,18 +422,18 @@ class Limits(Case):
         requests = Requests(self, 256)
         requests.add_large_values()
         self.assertIn(("range_stream_with_pause", SERVED), self.together(requests, [Requests.range_stream_with_pause] * CLIENTS))
-        self.assertGreater(requests.metric("keelson_delayed_requests_total"), 0)
-        self.assertEqual(requests.metric("keelson_stalled_connections_total"), 0)
+        self.assertGreater(metric(requests.member, "keelson_delayed_requests_total"), 0)
+        self.assertEqual(metric(requests.member, "keelson_stalled_connections_total"), 0)
 
     def test_clients_that_stop_reading(self):
         requests = Requests(self, 256)
         requests.add_large_values()
-        channels = [self.enterContext(requests.channel()) for _ in range(CLIENTS)]
+        channels = [self.enterContext(open_channel(requests.member)) for _ in range(CLIENTS)]
         streams = [channel.unary_stream("/etcdserverpb.KV/RangeStream")(prefix(b"large")) for channel in channels]
-        until(lambda: requests.metric("keelson_delayed_requests_total") > 0, f"{len(streams)} streams to fill the budget")
+        until(lambda: metric(requests.member, "keelson_delayed_requests_total") > 0, f"{len(streams)} streams to fill the budget")
 
         self.assertEqual(requests.range_stream(0), SERVED)
-        self.assertGreater(requests.metric("keelson_stalled_connections_total"), 0)
+        self.assertGreater(metric(requests.member, "keelson_stalled_connections_total"), 0)
 
     def test_undo_of_a_busy_period(self):
         requests = Requests(self, 256)
@@ -397,6 +445,98 @@ class Limits(Case):
         self.assertEqual(requests.undo(0, "reports"), TOO_LARGE)
         self.assertEqual(requests.undo(0, "slip", dryRun=False), SERVED)
         self.assertEqual(requests.member.status(core("slip", "configmaps") + "/c0"), 200)
+
+
+class ValuesOnDisk(Case):
+    """A member without the Kubernetes API keeps unused values only on disk."""
+
+    VALUE = random.Random(SEED).randbytes(10_000)
+    # The `prev_kv` fields of a deletion and of a watch.
+    DELETE_WITH_VALUES = bytes([3 << 3, 1])
+    WATCH_WITH_VALUES = bytes([6 << 3, 1])
+
+    def start_member(self, mebibytes, keys, value=VALUE):
+        self.member = Member(self)
+        self.member.flags = [flag for flag in self.member.flags if not flag.startswith("--listen-kube-urls")]
+        confine(self.member, mebibytes)
+        self.member.launch()
+        self.member.process.wait_until(lambda: "ready to serve client requests" in self.member.process.log.read_text())
+        put_values(self.member, b"cold", keys, value)
+        until(lambda: metric(self.member, "keelson_values_on_disk") > keys // 2, "the eviction of the values")
+
+    def call(self, method, message):
+        with open_channel(self.member) as channel:
+            return channel.unary_unary(f"/etcdserverpb.KV/{method}")(message, timeout=TIMEOUT_SECONDS)
+
+    def count_values(self, message, number, value=VALUE):
+        """Counts the key-value pairs in a field that have the value."""
+        return sum(next(nested(pair, 5), None) == value for pair in nested(message, number))
+
+    def assert_refused_for_good(self, method, message):
+        with self.assertRaises(grpc.RpcError) as refusal:
+            self.call(method, message)
+        self.assertEqual(refusal.exception.code(), grpc.StatusCode.INVALID_ARGUMENT)
+        self.assertIn("select less at a time, or give the member more memory", refusal.exception.details())
+
+    def test_concurrent_reads_wait_for_memory(self):
+        self.start_member(512, 5_000)
+
+        def unary_range():
+            return self.count_values(self.call("Range", prefix(b"cold")), 2)
+
+        def transaction():
+            [step] = nested(self.call("Txn", field(2, field(1, prefix(b"cold")))), 3)
+            return self.count_values(next(nested(step, 1)), 2)
+
+        def gateway():
+            keys = {"key": base64.b64encode(b"cold/").decode(), "range_end": base64.b64encode(b"cold0").decode()}
+            response = self.member.etcd("/v3/kv/range", keys | {"limit": 2_000})
+            self.assertEqual(response.status, 200, response.content)
+            return len(response.content["kvs"])
+
+        with ThreadPoolExecutor(12) as clients:
+            counts = list(clients.map(lambda read: read(), [unary_range, transaction, gateway] * 4))
+        self.assertEqual(counts, [5_000, 5_000, 2_000] * 4)
+        self.assertGreater(metric(self.member, "keelson_delayed_requests_total"), 0)
+        until(lambda: metric(self.member, "keelson_request_memory_bytes") == 0, "the release of all reservations")
+
+    def test_requests_that_can_never_fit(self):
+        value = self.VALUE * 10
+        self.start_member(256, 1_200, value)
+        self.assert_refused_for_good("Range", prefix(b"cold"))
+        self.assert_refused_for_good("Txn", field(2, field(1, prefix(b"cold"))))
+        self.assert_refused_for_good("DeleteRange", prefix(b"cold") + self.DELETE_WITH_VALUES)
+        self.assertEqual(self.count_values(self.call("Range", field(1, b"cold/00000")), 2, value), 1)
+
+    def test_deletion_returns_values_that_fit_the_budget(self):
+        self.start_member(512, 6_000)
+        self.assertEqual(self.count_values(self.call("DeleteRange", prefix(b"cold") + self.DELETE_WITH_VALUES), 3), 6_000)
+
+    def watch_deletion(self, mebibytes, keys, watches):
+        self.start_member(mebibytes, keys)
+        creation = field(1, prefix(b"cold") + self.WATCH_WITH_VALUES)
+        channels = [self.enterContext(open_channel(self.member)) for _ in range(watches)]
+        streams = [channel.unary_stream("/etcdserverpb.Watch/Watch")(creation, timeout=3 * TIMEOUT_SECONDS) for channel in channels]
+        for stream in streams:
+            next(stream)
+
+        def previous_values(stream):
+            counts = []
+            while len(counts) < keys:
+                counts += [self.count_values(event, 3) for event in nested(next(stream), 11)]
+            return Counter(counts)
+
+        with ThreadPoolExecutor(watches) as clients:
+            received = [clients.submit(previous_values, stream) for stream in streams]
+            self.call("DeleteRange", prefix(b"cold"))
+        self.assertIsNone(self.member.process.child.poll(), self.member.process.log.read_text()[-2000:])
+        self.assertEqual([counts.result() for counts in received], [{1: keys}] * watches)
+
+    def test_twenty_watches_of_a_deletion(self):
+        self.watch_deletion(512, keys=5_000, watches=20)
+
+    def test_four_watches_of_a_huge_deletion(self):
+        self.watch_deletion(1024, keys=30_000, watches=4)
 
 
 if __name__ == "__main__":
