@@ -34,6 +34,8 @@ package final class MemoryBudget: Sendable {
     var onWait: @Sendable () -> Void = {}
   }
 
+  private static var retryDelay: DispatchTimeInterval { .milliseconds(100) }
+
   private let state: Mutex<State>
   private let timeout: DispatchTimeInterval
   // Connections use these for every response, and so must not need the lock.
@@ -113,6 +115,24 @@ package final class MemoryBudget: Sendable {
       state.withLock { $0.onWait }()
     }
     return admission
+  }
+
+  /// Reserves memory for work that is retried until it has some. The completion runs on another thread
+  /// and under no lock, with nil if the wait was in vain.
+  package func whenGranted(
+    _ bytes: Int, for use: MemoryUse, _ completion: @escaping @Sendable (MemoryReservation?) -> Void
+  ) {
+    let conclude: @Sendable (MemoryReservation?) -> Void = { memory in
+      // The holder needs all of it, even if the budget has granted less.
+      memory?.settle(at: bytes)
+      completion(memory)
+    }
+    let queue = DispatchQueue.global()
+    switch request(bytes, for: use, completion: { memory in queue.async { conclude(memory) } }) {
+    case .granted(let memory): queue.async { conclude(memory) }
+    case .queued: break
+    case .refused: queue.asyncAfter(deadline: .now() + Self.retryDelay) { conclude(nil) }
+    }
   }
 
   /// Takes a request out of its queue, if it still waits. Its completion is then not called.

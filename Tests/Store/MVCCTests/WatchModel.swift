@@ -114,7 +114,9 @@ final class WatchModel: WatchSource {
     }
   }
 
-  func historyEvents(from: Revision, through: Revision, maxEvents: Int, longest: Int)
+  func historyEvents(
+    from: Revision, through: Revision, maxEvents: Int, longest: Int, _: HistoryLoad
+  )
     throws(StoreError) -> WatchEventSlice?
   {
     let (slice, isCompacted, isBroken) = state.withLock { state in

@@ -4,7 +4,6 @@ internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonMVCC
 internal import KeelsonMember
-internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonTelemetry
 internal import NIOCore
@@ -49,9 +48,7 @@ private final class WatchConnection: @unchecked Sendable {
   private var deferred: [Bytes] = []
   /// The maximum size in bytes of the events in one response, if the response may be split.
   private static let responseBytes = 256 * 1024
-  /// The memory for one read of history, which is enough for the largest event with its previous value.
-  private static let historyBytes = 4 * 1024 * 1024
-  /// The delay before a read of history is retried.
+  /// The retry delay for reading history when the reader queue is full.
   private static let retryDelay = TimeAmount.milliseconds(100)
 
   init(_ call: ServerCall, _ context: APIContext, _ loop: WatchLoop) {
@@ -236,7 +233,8 @@ private final class WatchConnection: @unchecked Sendable {
       case .canceled(let id, let revision, let compactRevision, let reason):
         forget(id)
         // A client resumes at this revision, so it must not be a deferred one.
-        let oldest = compactRevision > .zero ? compactedRevision : compactRevision
+        let oldest =
+          compactRevision > .zero ? max(compactRevision, compactedRevision) : compactRevision
         send(id, revision) {
           $0.appendBoolField(4, true)
           $0.appendVarintField(5, oldest.rawValue)
@@ -362,49 +360,25 @@ private final class WatchConnection: @unchecked Sendable {
     let floor = compactedRevision
     guard let first = events.first, first.revision.main <= floor else { return events }
     return events.map { event in
-      event.revision.main > floor ? event : WatchEvent(record: event.record, previous: nil)
+      event.revision.main > floor ? event : event.withoutPrevious
     }
   }
 
-  /// Reads missed events, once there is memory for them.
-  private func readHistory(_ stream: WatchStream) {
+  /// Reads missed events on a reader thread, moving to the queue for slow reads if the read turns out to be expensive.
+  private func readHistory(_ stream: WatchStream, mayTakeLong: Bool = false) {
     if isReadingHistory { return }
     isReadingHistory = true
-
-    let admission = context.member.memory.request(Self.historyBytes, for: .response) { memory in
-      self.call.execute {
-        guard let memory else { return self.resumeLater() }
-        self.continueHistory(stream, mayTakeLong: false, holding: memory)
-      }
-    }
-    switch admission {
-    case .granted(let memory): continueHistory(stream, mayTakeLong: false, holding: memory)
-    case .queued: break
-    case .refused: resumeLater()
-    }
-  }
-
-  /// Reads on a reader thread, moving to the queue for slow reads if the read turns out to be expensive.
-  /// - Parameter memory: held until the events are sent, from when on they count as unsent bytes.
-  private func continueHistory(
-    _ stream: WatchStream, mayTakeLong: Bool, holding memory: MemoryReservation
-  ) {
+    let call = call
     let read: @Sendable () -> Void = {
-      let isDone = stream.readHistory(mayTakeLong: mayTakeLong)
-      self.call.execute {
-        guard isDone else {
-          return self.continueHistory(stream, mayTakeLong: true, holding: memory)
-        }
+      let isDone = stream.readHistory(mayTakeLong: mayTakeLong, within: self.context.member.memory)
+      call.execute {
         self.isReadingHistory = false
-        withExtendedLifetime(memory) { self.pump() }
+        if isDone { self.pump() } else { self.readHistory(stream, mayTakeLong: true) }
       }
     }
     let isTaken = context.member.readers.run(in: mayTakeLong ? .long : .bulk, of: flow, read)
-    if !isTaken { resumeLater() }
-  }
-
-  /// Retries when the memory or the reader queue is full, instead of making the client reconnect.
-  private func resumeLater() {
+    if isTaken { return }
+    // The reader queue is full. Retry later instead of making the client reconnect.
     call.eventLoop?.scheduleTask(in: Self.retryDelay) { [weak self] in
       self?.isReadingHistory = false
       self?.pump()

@@ -8,7 +8,6 @@ internal import KeelsonKubernetesRuntime
 internal import KeelsonKubernetesWebhooks
 internal import KeelsonMVCC
 internal import KeelsonMember
-internal import KeelsonMemory
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonRequests
@@ -183,7 +182,7 @@ final class WatchHandler: @unchecked Sendable {
       case .none:
         if !isReading { burstBytes = 0 }
         guard let isDrained, !isReading else { return }
-        if isDrained { return end() }
+        if isDrained, !stream.isAwaitingMemory { return end() }
         return call.responder.schedule(afterSeconds: ChunkLimits.retrySeconds) { [weak self] in
           self?.pump()
         }
@@ -226,40 +225,18 @@ final class WatchHandler: @unchecked Sendable {
   private func readHistory(_ stream: WatchStream) {
     if isReading { return }
     isReading = true
-
-    let admission = context.member.memory.request(
-      ChunkLimits.firstReservationBytes, for: .response
-    ) { memory in
-      self.call.responder.execute {
-        guard let memory else { return self.resumeLater() }
-        self.continueHistory(stream, mayTakeLong: false, holding: memory)
-      }
-    }
-    switch admission {
-    case .granted(let memory): continueHistory(stream, mayTakeLong: false, holding: memory)
-    case .queued: break
-    case .refused: resumeLater()
-    }
+    continueHistory(stream, mayTakeLong: false)
   }
 
-  /// - Parameter memory: held until the events are written, from when on they count as unsent bytes.
-  private func continueHistory(
-    _ stream: WatchStream, mayTakeLong: Bool, holding memory: MemoryReservation
-  ) {
+  private func continueHistory(_ stream: WatchStream, mayTakeLong: Bool) {
     let isAccepted = call.submit(in: .stream, isLong: mayTakeLong) {
-      let isDone = stream.readHistory(mayTakeLong: mayTakeLong)
+      let isDone = stream.readHistory(mayTakeLong: mayTakeLong, within: self.context.member.memory)
       self.call.responder.execute {
-        guard isDone else {
-          return self.continueHistory(stream, mayTakeLong: true, holding: memory)
-        }
-        withExtendedLifetime(memory) { self.resume() }
+        if isDone { self.resume() } else { self.continueHistory(stream, mayTakeLong: true) }
       }
     }
-    if !isAccepted { resumeLater() }
-  }
-
-  /// Retries when the memory or the reader queue is full, instead of making the client restart its watch.
-  private func resumeLater() {
+    if isAccepted { return }
+    // The reader queue is full. Retry later instead of making the client restart its watch.
     call.responder.schedule(afterSeconds: ChunkLimits.retrySeconds) { [weak self] in self?.resume()
     }
   }

@@ -30,68 +30,84 @@ extension Store: WatchSource {
   /// Nil if the result would have more than `longest` events. May block.
   ///
   /// As in etcd, an event at the compacted revision has no previous version.
-  public func historyEvents(from: Revision, through: Revision, maxEvents: Int, longest: Int)
-    throws(StoreError) -> WatchEventSlice?
-  {
+  public func historyEvents(
+    from: Revision, through: Revision, maxEvents: Int, longest: Int, _ load: HistoryLoad
+  ) throws(StoreError) -> WatchEventSlice? {
     if from.rawValue < state.withLock({ $0.floor }) { throw .compacted }
     let end = min(through, completeRevision)
-    if var slice = recent.slice(from: from, through: end, maxEvents: maxEvents, longest: longest) {
-      shortenToReadLimit(&slice)
-      try completePrevious(of: &slice.events)
-      return slice
+    if let slice = recent.slice(from: from, through: end, maxEvents: maxEvents, longest: longest) {
+      return try loading(evictedPrevious(of: slice.events), into: slice, load)
     }
     // All events are in memory, so the read failed because there are too many.
     if longest < .max, from >= recent.completeFrom { return nil }
+
     // Read the engine's revision only now, so that it covers events that were just evicted from memory.
     let (floor, engineRevision) = state.withLock { ($0.floor, $0.engineRevision) }
-    let found = try readHistory(from: from, through: min(end, engineRevision), maxEvents, longest)
-    guard let (records, last) = found else { return nil }
-    let slice = try withPrevious(records, through: last, floor: floor)
+    let last = min(end, engineRevision)
+    guard let stored = try readHistory(from: from, through: last, maxEvents, longest, load) else {
+      return nil
+    }
+    let slice = try loading(predecessors(of: stored.events, above: floor), into: stored, load)
     if from.rawValue < state.withLock({ $0.floor }) { throw .compacted }
     return slice
   }
 
-  /// Counts the previous versions that one read loads. A small tombstone can have a large one.
-  private struct PreviousBytes {
-    let limit: Int
-    private var total = 0
-    private var transaction = Revision.zero
+  /// The previous version of the event at `position`, which has to be loaded.
+  private struct MissingVersion {
+    var position: Int
+    var version: KeyHistory.Version
+  }
 
-    init(limit: Int) { self.limit = limit }
-
-    /// Returns the revision with which the read ends, if it has no room for the transaction of `next`.
-    func end(before next: Record) -> Revision? {
-      total > limit && next.revision.main != transaction ? transaction : nil
-    }
-
-    mutating func add(_ previous: Record?, of record: Record) {
-      total += previous?.byteCount ?? 0
-      transaction = record.revision.main
+  private func evictedPrevious(of events: [WatchEvent]) -> [MissingVersion] {
+    events.enumerated().compactMap { position, event in
+      guard let previous = event.previous, previous.lacksValue else { return nil }
+      return MissingVersion(position: position, version: KeyHistory.Version(previous))
     }
   }
 
-  /// Drops the transactions whose evicted previous versions exceed `historyReadBytes`.
-  private func shortenToReadLimit(_ slice: inout WatchEventSlice) {
-    var loaded = PreviousBytes(limit: configuration.historyReadBytes)
-    for (index, event) in slice.events.enumerated() {
-      if let end = loaded.end(before: event.record) {
-        slice = WatchEventSlice(events: Array(slice.events[..<index]), through: end)
-        return
+  /// Looks up the live versions that the events above a compacted revision have replaced.
+  private func predecessors(of events: [WatchEvent], above floor: Int64) -> [MissingVersion] {
+    var missing: [MissingVersion] = []
+    for start in stride(from: 0, to: events.count, by: configuration.rangeSliceRecords) {
+      let end = min(events.count, start + configuration.rangeSliceRecords)
+      state.withLockForSlice(pause: configuration.pause) { state in
+        for position in start..<end where events[position].revision.main.rawValue > floor {
+          guard let version = state.predecessor(of: events[position].record), !version.isTombstone
+          else { continue }
+          missing.append(MissingVersion(position: position, version: version))
+        }
       }
-      loaded.add(event.lacksPreviousValue ? event.previous : nil, of: event.record)
     }
+    return missing
   }
 
-  /// Loads the evicted values of previous versions. A previous version that was compacted becomes nil.
-  private func completePrevious(of events: inout [WatchEvent]) throws(StoreError) {
-    let positions = events.indices.filter { events[$0].lacksPreviousValue }
-    if positions.isEmpty { return }
-    let revisions = positions.compactMap { events[$0].previous?.revision }
-    for (number, record) in try records(at: revisions).enumerated() {
-      let position = positions[number]
-      if record == nil { try checkDropped(revisions[number], by: events[position].revision.main) }
-      events[position].previous = record
+  /// Loads the previous versions that are wanted. One that was compacted becomes nil.
+  ///
+  /// A small tombstone can have a large one, so the slice ends with the transaction in which they
+  /// exceed `historyReadBytes`.
+  private func loading(
+    _ missing: [MissingVersion], into whole: WatchEventSlice, _ load: HistoryLoad
+  ) throws(StoreError) -> WatchEventSlice {
+    var slice = whole
+    var wanted: [MissingVersion] = []
+    var bytes = 0
+    for one in missing where load.wantsPrevious(whole.events[one.position].record) {
+      let revision = whole.events[one.position].revision.main
+      if revision > slice.through { break }
+      wanted.append(one)
+      bytes += Int(one.version.byteCount)
+      if bytes > configuration.historyReadBytes { slice.through = revision }
     }
+    slice.events.removeAll { [last = slice.through] in $0.revision.main > last }
+
+    try load.add(bytes, through: slice.through)
+    for (one, record) in zip(wanted, try records(at: wanted.map(\.version.revision))) {
+      let replacing = slice.events[one.position].revision.main
+      if record == nil { try checkDropped(one.version.revision, by: replacing) }
+      slice.events[one.position].previous = record
+    }
+    load.handOver(to: &slice.events)
+    return slice
   }
 
   /// Reports a missing version as corruption, unless `later`, the revision that replaced it, has been compacted.
@@ -99,76 +115,48 @@ extension Store: WatchSource {
     if later.rawValue > state.withLock({ $0.floor }) { throw .missing(version) }
   }
 
-  private func readHistory(from: Revision, through: Revision, _ maxEvents: Int, _ longest: Int)
-    throws(StoreError) -> ([Record], last: Revision)?
-  {
-    var records: [Record] = []
+  /// Reads events from the engine, without their previous versions.
+  private func readHistory(
+    from: Revision, through: Revision, _ maxEvents: Int, _ longest: Int, _ load: HistoryLoad
+  ) throws(StoreError) -> WatchEventSlice? {
+    var slice = WatchEventSlice(events: [], through: through)
     var isTooLong = false
     var bytes = 0
-    var last = through
-    var failure: EngineError?
+    var failure: StoreError?
+
+    func take(_ record: Record) throws(StoreError) -> Bool {
+      let isFull = slice.events.count >= maxEvents || bytes >= configuration.historyReadBytes
+      if isFull, let newest = slice.events.last?.revision.main, newest != record.revision.main {
+        slice.through = newest
+        return false
+      }
+      isTooLong = slice.events.count == longest
+      if isTooLong { return false }
+
+      try load.add(record.memoryBytes, through: record.revision.main)
+      bytes += record.byteCount
+      slice.events.append(WatchEvent(record: record, previous: nil))
+      return true
+    }
+
     do throws(EngineError) {
       try unsafe engine.visit(
         .records, from: StoreLayout.firstKey(max(from, Revision(1))),
         to: StoreLayout.firstKey(through.next)
       ) { key, value in
-        do throws(EngineError) {
-          let record = try unsafe StoreLayout.decodeRecord(key: key, value: value)
-          let isFull = records.count >= maxEvents || bytes >= configuration.historyReadBytes
-          if isFull, let newest = records.last, newest.revision.main != record.revision.main {
-            last = newest.revision.main
-            return false
-          }
-          if records.count == longest {
-            isTooLong = true
-            return false
-          }
-          bytes += record.byteCount
-          records.append(record)
-          return true
-        } catch {
+        let decoded = Result { () throws(EngineError) in
+          try unsafe StoreLayout.decodeRecord(key: key, value: value)
+        }
+        do throws(StoreError) { return try take(decoded.mapError(StoreError.init).get()) } catch {
           failure = error
           return false
         }
       }
-      if let failure { throw failure }
     } catch {
       throw StoreError(error)
     }
-    if isTooLong { return nil }
-    return (records, last)
-  }
-
-  /// Pairs each record with its previous version, until those exceed `historyReadBytes`. Revisions are looked up under
-  /// the lock, and records are read outside it.
-  private func withPrevious(_ records: [Record], through last: Revision, floor: Int64)
-    throws(StoreError) -> WatchEventSlice
-  {
-    var loaded = PreviousBytes(limit: configuration.historyReadBytes)
-    var events: [WatchEvent] = []
-    events.reserveCapacity(records.count)
-    var rest = records[...]
-    while !rest.isEmpty {
-      let slice = rest.prefix(configuration.rangeSliceRecords)
-      rest = rest.dropFirst(slice.count)
-      let positions = state.withLockForSlice(pause: configuration.pause) { state in
-        slice.map { state.predecessor(of: $0) }
-      }
-      for (record, position) in zip(slice, positions) {
-        if let end = loaded.end(before: record) {
-          return WatchEventSlice(events: events, through: end)
-        }
-
-        var previous: Record?
-        if let position, !position.isTombstone, record.revision.main.rawValue > floor {
-          previous = try self.record(at: position.revision)
-          if previous == nil { try checkDropped(position.revision, by: record.revision.main) }
-        }
-        events.append(WatchEvent(record: record, previous: previous))
-        loaded.add(previous, of: record)
-      }
-    }
-    return WatchEventSlice(events: events, through: last)
+    if let failure { throw failure }
+    return isTooLong ? nil : slice
   }
 }
 

@@ -12,7 +12,7 @@ extension Store {
   package func beginPeriod() {
     let lastStart = state.withLock { state in
       let last = state.period
-      state.period = (last.number + 1, state.revision)
+      state.period = UsePeriod(number: last.number + 1, start: state.revision)
       state.unusedSweep.request()
       return last.start
     }
@@ -22,6 +22,13 @@ extension Store {
   func keepsUnusedValues(_ state: borrowing StoreState) -> Bool {
     state.newest.liveBytes <= configuration.smallStoreBytes ?? .max
   }
+}
+
+/// The unit of time in which the use of keys is measured.
+struct UsePeriod: Sendable {
+  var number: UInt32 = 1
+  /// The store's revision when the period began.
+  var start = Revision.zero
 }
 
 extension StoreState {

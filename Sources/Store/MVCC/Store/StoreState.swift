@@ -93,8 +93,7 @@ struct StoreState: ~Copyable {
   var historyUsage = HistoryTable()
   var release = ValueEviction()
   var unusedSweep = UnusedValueSweep()
-  /// The number of the current period, from 1 on, and the store's revision when it began.
-  var period: (number: UInt32, start: Revision) = (1, .zero)
+  var period = UsePeriod()
   var puts: Int64 = 0
   var deletes: Int64 = 0
   var transactions: Int64 = 0

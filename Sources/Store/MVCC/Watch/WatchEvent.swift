@@ -1,3 +1,4 @@
+internal import KeelsonMemory
 public import KeelsonPrimitives
 
 /// One change to one key, shared by all watches on it.
@@ -6,6 +7,8 @@ public struct WatchEvent: Sendable {
   public var record: Record
   /// The version that it replaced, if there was one and the store still has it.
   public var previous: Record?
+  /// The reservation for records that were loaded from the engine for one stream.
+  var memory: MemoryReservation?
 
   public init(record: Record, previous: Record?) {
     self.record = record
@@ -14,6 +17,13 @@ public struct WatchEvent: Sendable {
 
   /// Whether the previous version's value is evicted. `WatchSource.historyEvents` loads it.
   var lacksPreviousValue: Bool { previous?.lacksValue ?? false }
+
+  /// The event as a watch without `prev_kv` gets it.
+  public var withoutPrevious: WatchEvent {
+    var event = self
+    event.previous = nil
+    return event
+  }
 
   public var revision: SubRevision { record.revision }
 

@@ -108,7 +108,7 @@ final class LastWatchEvent {
     if self.position != position {
       guard let found = source.recentEvents(at: [position]) else { return nil }
       whole = found
-      plain = found.map { WatchEvent(record: $0.record, previous: nil) }
+      plain = found.map(\.withoutPrevious)
       self.position = position
     }
     if !withPrevious { return plain }

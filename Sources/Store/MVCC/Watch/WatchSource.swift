@@ -29,15 +29,24 @@ public protocol WatchSource: AnyObject, Sendable {
   /// Like `recentEvents(from:through:maxEvents:longest:)`, but also reads the engine and may block. Nil only if the
   /// result would have more than `longest` events.
   ///
-  /// - Throws: `StoreError.compacted` if `from` lies below the compacted revision.
-  func historyEvents(from: Revision, through: Revision, maxEvents: Int, longest: Int)
-    throws(StoreError) -> WatchEventSlice?
+  /// - Throws: `StoreError.compacted` if `from` lies below the compacted revision, and `noMemory` from `load`.
+  func historyEvents(
+    from: Revision, through: Revision, maxEvents: Int, longest: Int, _ load: HistoryLoad
+  ) throws(StoreError) -> WatchEventSlice?
 }
 
 extension WatchSource {
   /// Returns recent events, with no limit on the length of a transaction.
   public func recentEvents(from: Revision, through: Revision, maxEvents: Int) -> WatchEventSlice? {
     recentEvents(from: from, through: through, maxEvents: maxEvents, longest: .max)
+  }
+
+  /// Returns events from the history with all previous versions, outside the memory budget.
+  public func historyEvents(from: Revision, through: Revision, maxEvents: Int, longest: Int)
+    throws(StoreError) -> WatchEventSlice?
+  {
+    try historyEvents(
+      from: from, through: through, maxEvents: maxEvents, longest: longest, HistoryLoad())
   }
 
   /// Returns events from the history, with no limit on the length of a transaction.

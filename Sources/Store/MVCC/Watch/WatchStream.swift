@@ -1,4 +1,5 @@
 internal import DequeModule
+package import KeelsonMemory
 public import KeelsonPrimitives
 internal import Synchronization
 
@@ -117,15 +118,16 @@ public final class WatchStream: Sendable {
   /// Calls `onReady` when done, unless the client is already awake.
   ///
   /// A very large transaction takes seconds, and is read only if `mayTakeLong` is true.
+  /// - Parameter budget: counts what is loaded. Without room there, `onReady` is called once there is some.
   /// - Returns: false if such a transaction was not read. Call again with `mayTakeLong` set.
   @discardableResult
-  public func readHistory(mayTakeLong: Bool = true) -> Bool {
+  package func readHistory(mayTakeLong: Bool = true, within budget: MemoryBudget? = nil) -> Bool {
     let isExpected = state.withLock { state in
       defer { if state.history == .requested { state.history = .reading } }
       return state.history == .requested
     }
     if !isExpected { return true }
-    guard readSlices(longest: mayTakeLong ? .max : hub.bounds.movedAtOnce) else {
+    guard readSlices(longest: mayTakeLong ? .max : hub.bounds.movedAtOnce, within: budget) else {
       state.withLock { $0.history = .requested }
       return false
     }
@@ -137,14 +139,18 @@ public final class WatchStream: Sendable {
     return true
   }
 
+  /// Whether `next` withholds events until there is memory to read them.
+  package var isAwaitingMemory: Bool { state.withLock { $0.memoryWait.isWaiting } }
+
   /// Reads batches of history until there is output, or `WatchLimits.slicesPerRead` is reached. Returns false on
   /// reaching a transaction of more than `longest` events.
-  private func readSlices(longest: Int) -> Bool {
+  private func readSlices(longest: Int, within budget: MemoryBudget?) -> Bool {
     if longest < .max, state.withLock({ $0.wantsLongResponse }) { return false }
     if makeLongResponse() { return true }
     for _ in 0..<hub.bounds.slicesPerRead {
-      guard var plan = state.withLock({ $0.isClosed ? nil : $0.catchUp() }) else { return true }
-      switch readSlice(for: &plan, longest: longest) {
+      let next = state.withLock { $0.isClosed || $0.memoryWait.isWaiting ? nil : $0.catchUp() }
+      guard var plan = next else { return true }
+      switch readSlice(for: &plan, longest: longest, within: budget) {
       case .noOutput: continue
       case .done: return true
       case .isTooLong: return false
@@ -172,12 +178,19 @@ public final class WatchStream: Sendable {
   }
 
   private func readSlice(
-    for plan: inout WatchStreamState.CatchUp, longest: Int
+    for plan: inout WatchStreamState.CatchUp, longest: Int, within budget: MemoryBudget?
   ) -> SliceOutcome {
+    let granted = state.withLock { $0.memoryWait.take() }
+    let interests = plan.gatherInterests()
+    let memory = granted ?? budget.map { MemoryReservation(for: .response, in: $0) }
+    let load = HistoryLoad(memory: memory) { [isWanted = plan.wantsPrevious] record in
+      isWanted && interests.cover(record)
+    }
+
     let newest = hub.source.completeRevision
     var isRecent = true
     let slice: WatchEventSlice
-    do {
+    do throws(StoreError) {
       if let recent = hub.source.recentEvents(
         from: plan.from, through: newest, maxEvents: hub.bounds.sliceEvents, longest: longest),
         plan.isComplete(recent)
@@ -186,8 +199,12 @@ public final class WatchStream: Sendable {
       } else {
         isRecent = false
         let history = try hub.source.historyEvents(
-          from: plan.from, through: newest, maxEvents: plan.length, longest: longest)
-        guard let history else { return .isTooLong }
+          from: plan.from, through: newest, maxEvents: plan.length, longest: longest, load)
+        guard let history else {
+          // The read is repeated at once, and must not have to wait again.
+          if let granted { state.withLock { $0.memoryWait = .granted(granted) } }
+          return .isTooLong
+        }
         slice = history
       }
     } catch .compacted {
@@ -195,6 +212,10 @@ public final class WatchStream: Sendable {
       change { $0.cancelCompacted(in: plan, floor: floor) }
       return .noOutput
     } catch {
+      if error == .noMemory, let budget {
+        awaitMemory(for: load, of: plan, in: budget)
+        return .done
+      }
       change { $0.cancelAll(in: plan, reason: "the history cannot be read: \(error)") }
       return .done
     }
@@ -213,12 +234,35 @@ public final class WatchStream: Sendable {
     }
   }
 
+  /// Suspends the catch-up until the budget has room for a read that it has refused.
+  private func awaitMemory(
+    for load: HistoryLoad, of plan: WatchStreamState.CatchUp, in budget: MemoryBudget
+  ) {
+    // The events can never be sent. After this error, clients list the keys again.
+    if load.bytes > budget.capacity {
+      return change { [floor = load.through.next] in $0.cancelCompacted(in: plan, floor: floor) }
+    }
+
+    // The size of the records is known only as far as they were read.
+    let bytes = min(2 * load.bytes, budget.capacity)
+    state.withLock { $0.memoryWait = .waiting }
+    budget.whenGranted(bytes, for: .response) { memory in
+      let wakes = self.state.withLock { state in
+        state.pruneBehind()
+        state.memoryWait = state.behind.isEmpty ? .none : memory.map { .granted($0) } ?? .none
+        return state.takeWake()
+      }
+      if wakes { self.wakeClient() }
+    }
+  }
+
   /// Cancels all watches and removes the stream from the hub, which otherwise retains it. Idempotent.
   public func close() {
     let statistics = change { state -> WatchStatistics? in
       if state.isClosed { return nil }
       for slot in state.slots.indices where state.slots[slot].isLive { state.remove(slot) }
       state.isClosed = true
+      state.memoryWait = .none
       return state.statistics
     }
     if let statistics { hub.forget(hubIndex: hubIndex, statistics: statistics) }

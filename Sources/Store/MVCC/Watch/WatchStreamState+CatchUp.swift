@@ -8,7 +8,7 @@ extension WatchStreamState {
     var handles: [WatchHandle]
     /// The key range of each watch. Empty if `interests` already covers these watches.
     var ranges: [KeyRange]
-    /// An index of the watches by key range. It covers exactly these watches once `finds` has been called.
+    /// An index of the watches by key range. It covers exactly these watches once `gatherInterests` has been called.
     var interests: Interests?
     /// The lowest revision that any of the watches is missing.
     var from: Revision
@@ -22,12 +22,18 @@ extension WatchStreamState {
       !wantsPrevious || !slice.events.contains(where: \.lacksPreviousValue)
     }
 
-    /// Matches a batch of events to watches, in event order. With many watches, call this without the lock: building
-    /// the matcher for 100,000 watches takes 0.1 s.
+    /// Returns the index of the watches. With many, call this without the lock: building it for 100,000 takes 0.1 s.
+    mutating func gatherInterests() -> Interests {
+      if let interests, ranges.isEmpty { return interests }
+      let gathered = Interests(handles, ranges)
+      interests = gathered
+      ranges = []
+      return gathered
+    }
+
+    /// Matches a batch of events to watches, in event order.
     mutating func finds(_ slice: WatchEventSlice) -> [(WatchHandle, Int)] {
-      let interests =
-        if let interests, ranges.isEmpty { interests } else { Interests(handles, ranges) }
-      (self.interests, ranges) = (interests, [])
+      let interests = gatherInterests()
       var finds: [(WatchHandle, Int)] = []
       for index in slice.events.indices {
         interests.matcher.forEach(interestedIn: slice.events[index].record.key) {
@@ -47,6 +53,12 @@ extension WatchStreamState {
       var matcher = RangeMatcher<WatchHandle>()
       for (handle, range) in zip(handles, ranges) { _ = matcher.insert(range, handle) }
       (self.handles, self.matcher) = (handles, matcher)
+    }
+
+    func cover(_ record: Record) -> Bool {
+      var isCovered = false
+      matcher.forEach(interestedIn: record.key) { _ in isCovered = true }
+      return isCovered
     }
   }
 
@@ -125,9 +137,7 @@ extension WatchStreamState {
       guard event.revision.main >= slots[slot].next,
         slots[slot].wants(isTombstone: event.record.isTombstone)
       else { continue }
-      slots[slot].fetched.append(
-        WatchEvent(
-          record: event.record, previous: slots[slot].request.previous ? event.previous : nil))
+      slots[slot].fetched.append(slots[slot].request.previous ? event : event.withoutPrevious)
       statistics.pendingEvents += 1
     }
   }
@@ -136,6 +146,8 @@ extension WatchStreamState {
   mutating func pruneBehind() {
     if behind.allSatisfy(isBehind) { return }
     behind = behind.filter(isBehind)
+    // No read would use the memory.
+    if behind.isEmpty { _ = memoryWait.take() }
   }
 
   private func isBehind(_ handle: WatchHandle) -> Bool {

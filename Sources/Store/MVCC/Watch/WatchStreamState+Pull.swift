@@ -25,7 +25,7 @@ extension WatchStreamState {
     if let output = nextProgress(published) { return output }
     isArmed = true
     pruneBehind()
-    if wantsLongResponse || !behind.isEmpty, history != .reading {
+    if wantsLongResponse || !behind.isEmpty && !memoryWait.isWaiting, history != .reading {
       history = .requested
       return .needsHistory
     }
@@ -116,7 +116,7 @@ extension WatchStreamState {
       fallBehind(slot, firstMissed: last.main, target: last.main)
       return nil
     }
-    let all = isPlain ? found.map { WatchEvent(record: $0.record, previous: nil) } : found
+    let all = isPlain ? found.map(\.withoutPrevious) : found
     let taken = all.prefix(Self.wholeTransactions(all[...], maxBytes: maxBytes))
     slots[slot].queue.removeFirst(taken.count)
     // Free the buffer that a burst of events has grown.

@@ -1,10 +1,25 @@
 internal import DequeModule
+internal import KeelsonMemory
 internal import KeelsonPrimitives
 
 /// A stream's watches and their pending output. All methods require the stream lock.
 struct WatchStreamState: Sendable {
   /// The state of the background read for unsynced watches.
   enum HistoryRead: Sendable { case idle, requested, reading }
+
+  /// The memory for the next read of history, after a read has found too little.
+  enum MemoryWait: Sendable {
+    case none, waiting
+    case granted(MemoryReservation)
+
+    var isWaiting: Bool { if case .waiting = self { true } else { false } }
+
+    mutating func take() -> MemoryReservation? {
+      guard case .granted(let memory) = self else { return nil }
+      self = .none
+      return memory
+    }
+  }
 
   /// A server-side cancellation that has yet to be reported to the client.
   struct Cancellation: Sendable {
@@ -62,6 +77,7 @@ struct WatchStreamState: Sendable {
   var sentThrough = Revision.zero
 
   var history = HistoryRead.idle
+  var memoryWait = MemoryWait.none
   /// The index of watches by key range from the last catch-up read, if the next read can reuse it.
   var interests: Interests?
   /// The number of events for the next catch-up read.
