@@ -67,6 +67,36 @@ private:
   rocksdb::Status status;
 };
 
+// Counts the file operations that flushes and compactions complete.
+class FileProgress final : public rocksdb::EventListener {
+public:
+  explicit FileProgress(uint64_t *steps) : steps(steps) {}
+
+  bool ShouldBeNotifiedOnFileIO() override { return true; }
+
+  void OnCompactionBegin(rocksdb::DB *, const rocksdb::CompactionJobInfo &) override { is_compaction_thread = true; }
+
+  // A compaction that drops all its input only reads. The reads of clients prove no progress.
+  void OnFileReadFinish(const rocksdb::FileOperationInfo &operation) override {
+    if (is_compaction_thread)
+      count(operation);
+  }
+
+  void OnFileWriteFinish(const rocksdb::FileOperationInfo &operation) override { count(operation); }
+  void OnFileSyncFinish(const rocksdb::FileOperationInfo &operation) override { count(operation); }
+
+private:
+  void count(const rocksdb::FileOperationInfo &operation) {
+    if (operation.status.ok())
+      __atomic_fetch_add(steps, 1, __ATOMIC_RELAXED);
+  }
+
+  static thread_local bool is_compaction_thread;
+  uint64_t *const steps;
+};
+
+thread_local bool FileProgress::is_compaction_thread = false;
+
 CompactionErrors &compaction_errors(rocksdb::DB *database) {
   return static_cast<CompactionErrors &>(*database->GetDBOptions().listeners.front());
 }
@@ -88,8 +118,8 @@ rocksdb::Status background_error(rocksdb::DB *database) {
 
 } // namespace
 
-void keelson_rocksdb_watch_errors(rocksdb_options_t *options) {
-  options->rep.listeners = {std::make_shared<CompactionErrors>()};
+void keelson_rocksdb_add_listeners(rocksdb_options_t *options, uint64_t *file_steps) {
+  options->rep.listeners = {std::make_shared<CompactionErrors>(), std::make_shared<FileProgress>(file_steps)};
 }
 
 void keelson_rocksdb_flush(rocksdb_t *database, rocksdb_column_family_handle_t *const *families, size_t count,

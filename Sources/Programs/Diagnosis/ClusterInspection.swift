@@ -1,5 +1,6 @@
 internal import KeelsonClient
 package import KeelsonCommandRuntime
+internal import KeelsonDocuments
 package import KeelsonEncryption
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
@@ -170,7 +171,23 @@ package struct ClusterInspection: Sendable {
       }
     }
     if let fault = Self.quorumFault(in: reports) { throw Failure(.error, fault) }
+    if let fault = try await status(from: voters.map(\.clientURLs))?.quorumFault {
+      throw Failure(.error, fault)
+    }
     return reports
+  }
+
+  /// Has one voter ask all members to prove their progress. Returns nil if all run release 0.4.0.
+  private func status(from voters: [[String]]) async throws -> ClusterStatus? {
+    for urls in voters {
+      do {
+        let json = try await connected(to: urls) { try await $0.clusterReport() }
+        return ClusterStatus(try Value(json: Bytes(json.utf8)))
+      } catch let error as KeelsonError where error.code == .unimplemented {
+        continue
+      }
+    }
+    return nil
   }
 
   /// Returns why a quorum cannot rely on all voters, although they respond.

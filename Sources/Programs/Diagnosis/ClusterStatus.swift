@@ -14,8 +14,25 @@ package struct ClusterStatus {
     let release: ByteString?
     /// Nil if the member has sent none.
     let report: Value?
+    /// What the member has just proved to the one that responds, such as `serving` or `stalled`.
+    var standing: ByteString?
 
     var responds: Bool { report != nil }
+
+    /// The reported problems. A member takes some seconds to report a disk that hangs by itself.
+    var problems: [Value] {
+      let reported = report?.list("problems") ?? []
+      let isDisk = { (problem: Value) in problem.string("name") == "disk_slow" }
+      let isReported = reported.contains { isDisk($0) && $0.string("level") == "error" }
+      guard standing == "stalled", !isReported else { return reported }
+
+      let stall = Value.object([
+        "advice":
+          "A quorum cannot rely on this member. Check its disk before you stop another one.",
+        "level": "error", "name": "disk_slow", "title": "the disk does not complete writes in time",
+      ])
+      return reported.filter { !isDisk($0) } + [stall]
+    }
   }
 
   /// A problem, with all members that report it in the same words.
@@ -46,7 +63,7 @@ package struct ClusterStatus {
         id: id, name: entry.string("name").isEmpty ? id : entry.string("name"),
         role: entry["learner"] == true ? "learner" : role,
         release: releases.first { $0.string("id") == id }?["release"]?.string,
-        report: entry["report"])
+        report: entry["report"], standing: entry["standing"]?.string)
     }
     members = all.sorted { $0.name < $1.name }
     volumes = leader?.report?["volumes"].map(HeldVolumes.init)
@@ -79,7 +96,7 @@ package struct ClusterStatus {
   var problems: [Problem] {
     var found: [Problem] = []
     for member in members {
-      for fields in member.report?.list("problems") ?? [] {
+      for fields in member.problems {
         if let index = found.firstIndex(where: { $0.fields == fields }) {
           found[index].members.append(member.name)
         } else {
@@ -90,6 +107,19 @@ package struct ClusterStatus {
     if let missingTarget { found.append(missingTarget) }
     found += localProblems
     return found.filter(\.isError) + found.filter { !$0.isError }
+  }
+
+  /// Why a quorum cannot rely on one of the voters, if so.
+  var quorumFault: String? {
+    for voter in members where voter.role != "learner" {
+      switch voter.standing {
+      case "stalled"?: return "the disk of \(voter.name) does not complete writes in time"
+      case "behind"?: return "\(voter.name) is still catching up with the log"
+      case "stopping"?: return "\(voter.name) is stopping"
+      default: continue
+      }
+    }
+    return nil
   }
 
   /// What the command could not find out, and why.

@@ -19,6 +19,13 @@ package struct PodShutdown {
 
     // If the cluster does not work with this member either, its restart may be the repair.
     let isServing = await probe("/readyz?include=disk")?.status == 200
-    return isServing ? safety.text : nil
+    return isServing ? Self.reason(in: safety.text) : nil
+  }
+
+  /// Returns the reason in a probe's response, which has etcd's format: `[-]CHECK failed: REASON`.
+  private static func reason(in response: String) -> String {
+    let prefix = "[-]safe_to_stop failed: "
+    let line = response.prefix { $0 != "\n" }
+    return String(line.hasPrefix(prefix) ? line.dropFirst(prefix.count) : line)
   }
 }

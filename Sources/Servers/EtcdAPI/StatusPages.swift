@@ -31,7 +31,7 @@ final class StatusPages: HTTPHandler {
       }
     }
     safeToStop = SharedHealthCheck(timeout: member.configuration.requestTimeout) { done in
-      member.checkSafeToStop(done)
+      Task { done(await member.obstacleToStop()) }
     }
     healthSuccesses = metrics.counter(
       "etcd_server_health_success", help: "Requests to /health that found no problem.")

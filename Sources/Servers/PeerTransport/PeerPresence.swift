@@ -13,8 +13,8 @@ final class PeerPresence: Sendable {
   }
 
   private struct State {
-    /// Whether a frame has arrived since a stream last ended. Open streams are not counted, because one
-    /// that a partition has broken may never end.
+    /// Whether a frame has arrived since a stream last ended. Open streams are not counted,
+    /// because one that a partition has broken may never end.
     var isSending = false
     var acceptsConnections = true
   }

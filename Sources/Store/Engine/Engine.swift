@@ -165,6 +165,10 @@ public protocol Engine: AnyObject, Sendable {
   /// The size of the engine's files in bytes, or of its contents if it has no files.
   var sizeOnDisk: Int64 { get }
 
+  /// The number of file operations that flushes and reclaims have completed, which tells a long
+  /// call from one that hangs. Never blocks.
+  var fileSteps: UInt64 { get }
+
   /// Whether the engine was opened without changing its files, and rejects writes until `enableWrites`.
   var isReadOnly: Bool { get }
 
@@ -198,6 +202,8 @@ extension EngineSnapshot {
 }
 
 extension Engine {
+  public var fileSteps: UInt64 { 0 }
+
   public var isReadOnly: Bool { false }
 
   public func enableWrites() throws(EngineError) {}

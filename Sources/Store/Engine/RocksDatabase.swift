@@ -29,7 +29,7 @@ struct RocksDatabase {
     let existed = mode != .create || RocksSettings.isDatabase(directory)
     unsafe rocksdb_options_set_create_if_missing(settings.options, existed ? 0 : 1)
     unsafe rocksdb_options_set_create_missing_column_families(settings.options, existed ? 0 : 1)
-    unsafe keelson_rocksdb_watch_errors(settings.options)
+    unsafe keelson_rocksdb_add_listeners(settings.options, settings.fileSteps.address)
     var message: UnsafeMutablePointer<CChar>?
     var families: [OpaquePointer?] = unsafe [nil, nil]
     let options: [OpaquePointer?] = unsafe [settings.options, settings.stateOptions]

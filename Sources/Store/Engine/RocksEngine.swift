@@ -206,6 +206,8 @@ public final class RocksEngine: Engine {
     return size ?? 0
   }
 
+  public var fileSteps: UInt64 { handle.fileSteps }
+
   /// The flush and compaction statistics. Cost: a few microseconds.
   public var statistics: Statistics {
     var statistics = counters.withLock { $0 }

@@ -38,6 +38,8 @@ final class RocksHandle: @unchecked Sendable {
   /// Whether `close` has been called. Long reads then stop early.
   var isClosing: Bool { closing.load(ordering: .relaxed) }
 
+  var fileSteps: UInt64 { settings.fileSteps.value }
+
   var isReadOnly: Bool { readOnly.load(ordering: .relaxed) }
 
   /// Replaces a read-only database with a writable one. If that fails, the handle is closed.

@@ -12,6 +12,7 @@ final class RocksSettings: @unchecked Sendable {
   let write: OpaquePointer
   let read: OpaquePointer
   let compact: OpaquePointer
+  let fileSteps = SharedCounter()
   private let cache: OpaquePointer
 
   private static let stateMemtableBytes = 8 << 20

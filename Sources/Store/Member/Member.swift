@@ -39,6 +39,7 @@ public final class Member: Sendable {
   private let standbyThread: MemberThread
   private let followerReadThread: MemberThread
   private let watchdogThread: MemberThread
+  private let probeThreads: [MemberThread]
   private let valueThread: MemberThread?
   private let closing: Mutex<Closing>
 
@@ -111,6 +112,11 @@ public final class Member: Sendable {
       shared.followerReader.run(reportingTo: shared.queue)
     }
     watchdogThread = try MemberThread("keelson-monitor") { shared.watchdog.run(shared) }
+    probeThreads = try [shared.logProbe, shared.dataProbe].map { probe throws(MemberError) in
+      try MemberThread("keelson-probe") {
+        probe.run(clock: clock) { shared.cluster.withLock { $0.members.count > 1 } }
+      }
+    }
     shared.inlineRunner.open(replica)
     periodicTasks.tick(clock.now())
     // If the thread that preloads values cannot be started, each value is loaded on demand.
@@ -341,6 +347,9 @@ public final class Member: Sendable {
       engineThread.join()
       deletionThread.join()
       valueThread?.join()
+      shared.logProbe.stop()
+      shared.dataProbe.stop()
+      for thread in probeThreads { thread.join() }
       store.engine.close()
       closing.lock?.release()
       closing.lock = nil

@@ -4,6 +4,7 @@ internal import KeelsonMVCC
 internal import KeelsonPrimitives
 internal import KeelsonRaft
 internal import KeelsonReplicaCore
+internal import KeelsonStorage
 internal import KeelsonTelemetry
 internal import Synchronization
 
@@ -41,6 +42,8 @@ final class SharedMemberState: Sendable {
   /// Lets threads that queue work run the replica's loop themselves.
   let inlineRunner = InlineIterationRunner()
   let watchdog: ReplicaWatchdog
+  let logProbe: DiskProbe
+  let dataProbe: DiskProbe
   let counters = Counters()
   /// The durations of writes to the engine.
   let engineFeeds = Histogram(firstBoundMicroseconds: 1_000)
@@ -89,6 +92,8 @@ final class SharedMemberState: Sendable {
   let commitIndex = Atomic<UInt64>(0)
   let appliedIndex = Atomic<UInt64>(0)
   let flushedIndex = Atomic<UInt64>(0)
+  /// The last entry that this member can acknowledge without a write.
+  let durableIndex = Atomic<UInt64>(0)
   /// The first entry that waits for the log's disk, or 0.
   let unsyncedIndex = Atomic<UInt64>(0)
   /// Whether linearizable reads need no round trip to peers.
@@ -127,6 +132,11 @@ final class SharedMemberState: Sendable {
     engineWork = EngineWork(backlogBytes: configuration.engineBacklogBytes)
     watchdog = ReplicaWatchdog(
       electionTimeoutMilliseconds: configuration.electionTimeoutMilliseconds)
+    let storage = DataDirectory(
+      configuration.dataDirectory, separateLog: configuration.logDirectory)
+    let syncs = configuration.syncsLog
+    logProbe = DiskProbe(directory: storage.logPath, files: storage.files, syncs: syncs)
+    dataProbe = DiskProbe(directory: storage.memberPath, files: storage.files, syncs: syncs)
     self.id = id
     self.store = store
     self.watches = watches
@@ -160,6 +170,8 @@ final class SharedMemberState: Sendable {
     commitIndex.store(replica.commitIndex.rawValue, ordering: .relaxed)
     appliedIndex.store(replica.appliedIndex.rawValue, ordering: .relaxed)
     flushedIndex.store(replica.flushedIndex.rawValue, ordering: .relaxed)
+    // A member that has lost its data acknowledges nothing until it has the leader's snapshot.
+    durableIndex.store(replica.isRecovering ? 0 : replica.stableIndex.rawValue, ordering: .relaxed)
     let hasUnsynced = replica.stableIndex < replica.lastIndex
     unsyncedIndex.store(hasUnsynced ? replica.stableIndex.next.rawValue : 0, ordering: .relaxed)
     counters.expiredLeases.store(replica.expiredLeases, ordering: .relaxed)

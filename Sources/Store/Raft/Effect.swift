@@ -31,6 +31,8 @@ public enum Event: Sendable {
   case unreachable(MemberID)
   /// A member's process seems to have ended. The report may be wrong, late or repeated.
   case down(MemberID)
+  /// This member has no connections to a majority, so its reports of `down` prove nothing.
+  case cutOff
   /// Another member rejects this member's messages, because it has applied this member's removal.
   case removalKnown(by: MemberID)
   /// The membership change that demotes a member with lost state (see `memberLostState`) has been applied.

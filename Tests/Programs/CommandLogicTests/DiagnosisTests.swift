@@ -108,6 +108,18 @@ struct DiagnosisTests {
     #expect(fault?.hasPrefix("the disk of m1 hangs") == true)
   }
 
+  @Test("takes a voter's failed proof of progress as a fault, before the voter reports any")
+  func standings() throws {
+    let stalled = try status("{}", "{problems: [{name: disk_slow}]}, standing: stalled")
+    #expect(stalled.health == .error)
+    #expect(stalled.problems.map(\.members) == [["b"]])
+    #expect(stalled.quorumFault?.hasPrefix("the disk of b") == true)
+
+    #expect(try status("{}", "{}, standing: behind").quorumFault?.hasPrefix("b is still") == true)
+    #expect(try status("{}", "{}, standing: behind, learner: true").quorumFault == nil)
+    #expect(try status("{}", "{}, standing: serving").quorumFault == nil)
+  }
+
   @Test("`cluster check` fails without a connection")
   func unreachable() async throws {
     var inspection = inspection()

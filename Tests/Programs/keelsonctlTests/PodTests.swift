@@ -217,6 +217,15 @@ struct PodShutdownTests {
     #expect(try await !waits(safety: 200))
   }
 
+  @Test("gives the probe's reason without its markup")
+  func reason() async throws {
+    let shutdown = PodShutdown(pod: try pod(0, "replicas=3")) { path in
+      path == "/readyz/safe_to_stop"
+        ? (503, "[-]safe_to_stop failed: b is stopping\n\n") : (200, "")
+    }
+    #expect(await shutdown.reasonToWait() == "b is stopping")
+  }
+
   @Test("does not wait in vain")
   func inVain() async throws {
     #expect(try await !waits(replicas: 1, safety: 503))

@@ -142,6 +142,29 @@ struct RocksEngineTests {
     engine.close()
   }
 
+  @Test("counts the progress within a flush and a reclaim, and not the reads of clients")
+  func fileSteps() throws {
+    let directory = TemporaryDirectory()
+    let engine = try RocksEngine(directory: directory.path)
+    defer { engine.close() }
+    try fill(engine, 0..<10_000, bytes: 1_000)
+    try engine.flush()
+    let afterFlush = engine.fileSteps
+    #expect(afterFlush >= 10)
+
+    #expect(try contents(engine, .records).count == 10_000)
+    #expect(engine.fileSteps == afterFlush)
+
+    // This compaction has no output.
+    var batch = EngineBatch()
+    for number in 0..<10_000 { batch.delete(.records, key: record(number)) }
+    try engine.apply(batch)
+    try engine.flush()
+    let before = engine.fileSteps
+    try engine.reclaim(.records, from: nil, to: nil)
+    #expect(engine.fileSteps >= before + 10)
+  }
+
   @Test("reclaiming frees the space of deleted ranges")
   func reclaiming() throws {
     let directory = TemporaryDirectory()

@@ -11,8 +11,9 @@ struct DurableProgressTests {
     seconds: UInt64, unsynced: (UInt64) -> UInt64?, steps: (UInt64) -> UInt64
   ) -> StalledStorage? {
     for second in 0...seconds {
-      progress.sample(
-        unsyncedIndex: unsynced(second), engineSteps: steps(second), afterMilliseconds: 1_000)
+      let sample = DurableProgress.Sample(
+        unsyncedIndex: unsynced(second), engineSteps: steps(second))
+      progress.note(sample, afterMilliseconds: 1_000)
     }
     return progress.stalled
   }
@@ -31,12 +32,14 @@ struct DurableProgressTests {
     #expect(finding(seconds: 0, unsynced: { _ in nil }, steps: { _ in 10 }) == nil)
   }
 
-  @Test("counts a member of release 0.4.0, which rejects the request for its standing")
-  func standings() {
-    for code in [PeerRefusal.Code.notLeader, .unknownMethod] {
-      #expect(MemberStanding(.failure(.refused(PeerRefusal(code, "")))) == .serving)
+  @Test("finds the hung disk of an idle member by its probe", arguments: [true, false])
+  mutating func probes(isLog: Bool) {
+    for second: UInt64 in 0...5 {
+      #expect(progress.stalled == nil)
+      let sample = DurableProgress.Sample(
+        engineSteps: second, logProbe: isLog ? 1 : second, dataProbe: isLog ? second : 1)
+      progress.note(sample, afterMilliseconds: 1_000)
     }
-    #expect(MemberStanding(.failure(.timeout)) == .absent)
-    #expect(MemberStanding(.success([1])) == .storing)
+    #expect(progress.stalled == (isLog ? .log : .engine))
   }
 }

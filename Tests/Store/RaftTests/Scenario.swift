@@ -8,6 +8,7 @@ import KeelsonRaft
 ///     member N                     one that knows nothing of the group yet
 ///     campaign N · tick N [times] · propose N words… · transfer N M · unreachable N M
 ///     down N M                     N is told that M's process has ended
+///     cutoff N                     N is told that it has no connections to a majority
 ///     expire N                     N ticks until it has given up its leader, and its messages are lost
 ///     change N add|learner|promote|demote|remove M
 ///     settle [quietly]             deliver until nothing is under way
@@ -72,6 +73,7 @@ struct Scenario {
       member.step(.propose(words.map { ProposedEntry(payload: Bytes($0.utf8)) }))
     case "change": change(member, words, line)
     case "transfer": member.step(.transfer(to: id(words[0])))
+    case "cutoff": member.step(.cutOff)
     case "unreachable": member.step(.unreachable(id(words[0])))
     case "down": member.step(.down(id(words[0])))
     case "expire": cluster.expireLeader(of: member)

@@ -20,9 +20,7 @@ struct StalledStorageTests {
     "does not lead, and no other member is safe to stop or can be removed",
     arguments: ["/member/log", "/member/engine"])
   func stall(folder: String) async throws {
-    for node in cluster.nodes { try cluster.start(node, environment: disks.environment(of: node)) }
-    try await cluster.waitUntilReady()
-    try await waitUntilAllAreSafeToStop()
+    try await start()
     let stalled = try await cluster.leader()
     let others = cluster.nodes.filter { $0 !== stalled }
 
@@ -42,9 +40,7 @@ struct StalledStorageTests {
       try await stalled.isReady("/readyz/safe_to_stop")
     }
 
-    let check = try await run(
-      try Programs.ours("keelsonctl"),
-      ["--endpoints", others[0].endpoint, "cluster", "check", "--voters=3", "--timeout=0s"])
+    let check = try await control(others[0], "cluster", "check", "--voters=3", "--timeout=0s")
     #expect(check.code != 0)
     #expect((check.output + check.errors).contains(stalled.name))
 
@@ -60,6 +56,77 @@ struct StalledStorageTests {
     try await waitUntilAllAreSafeToStop()
     stalled.process?.kill()
     #expect(try await !others[0].isReady("/readyz/safe_to_stop"))
+  }
+
+  @Test("is found at once in a cluster without writes")
+  func idle() async throws {
+    try await start()
+    let leader = try await cluster.leader()
+    let stalled = try #require(cluster.nodes.first { $0 !== leader })
+    let other = try #require(cluster.nodes.first { $0 !== leader && $0 !== stalled })
+    let otherID = String(try await other.memberID, radix: 16)
+    try disks.freeze(stalled)
+
+    async let probe = HTTPConnection.get(
+      "/readyz/safe_to_stop", host: leader.host, port: leader.clientPort)
+    async let check = control(leader, "cluster", "check", "--voters=3", "--timeout=0s")
+    async let status = control(leader, "status")
+    async let removal = control(leader, "member", "remove", otherID, "--command-timeout=30s")
+    let reason = String(decoding: try await probe.body, as: UTF8.self)
+    #expect(reason.contains("\(stalled.name) has a disk that does not complete writes"))
+    #expect(try await check.output.contains("FAILED voters: the disk of \(stalled.name)"))
+    #expect(try await status.output.contains("Check its disk"))
+    #expect(try await removal.errors.contains("disk hangs"))
+
+    try disks.restore(stalled)
+    try await waitUntilAllAreSafeToStop()
+  }
+
+  @Test("finds its idle data disk hung although the log has another, and hands over", .release)
+  func separateLog() async throws {
+    try await start { ["--wal-dir", cluster.folder.path + "/log-of-" + $0.name] }
+    let stalled = try await cluster.leader()
+    try disks.delay(stalled, by: SlowDisks.forever, in: "/member/")
+
+    try await waitUntil("a stall", seconds: 60) { try await !stalled.isReady("/readyz/disk") }
+    try await waitUntil("another leader", seconds: 60) { try await cluster.leader() !== stalled }
+    try disks.restore(stalled)
+    try await waitUntilAllAreSafeToStop()
+  }
+
+  @Test("because it is far behind leaves no other member safe to stop", .release)
+  func farBehind() async throws {
+    try await start()
+    let leader = try await cluster.leader()
+    let paused = try #require(cluster.nodes.first { $0 !== leader })
+    paused.process?.signal(SIGSTOP)
+    let revision = try await putMebibytes(200, at: leader)
+    paused.process?.signal(SIGCONT)
+
+    try await waitUntil("the leader to be safe to stop", seconds: 120) {
+      try await leader.isReady("/readyz/safe_to_stop")
+    }
+    let status = try #require(await paused.status())
+    #expect(status.header.revision >= revision)
+  }
+
+  @Test("is not assumed during a long defragmentation", .release)
+  func longDefragmentation() async throws {
+    try await start()
+    let leader = try await cluster.leader()
+    let revision = try await putMebibytes(160, at: leader)
+    try await leader.control("compaction", "\(revision)")
+
+    // One compaction of RocksDB rewrites ten files, and syncs each.
+    try disks.delay(leader, by: .seconds(1), in: ".sst")
+    let defrag = try ChildProcess(
+      try Programs.ours("keelsonctl"),
+      ["--endpoints", leader.endpoint, "defrag", "--command-timeout=120s"], in: cluster.folder.path)
+    while !defrag.hasEnded {
+      try #require(try await leader.isReady("/readyz/disk"))
+      try await Task.sleep(for: .milliseconds(100))
+    }
+    #expect(try await defrag.wait(seconds: 1) == 0)
   }
 
   @Test("because it is about to stop leaves no other member safe to stop")
@@ -88,6 +155,29 @@ struct StalledStorageTests {
     try await waitUntil("a status without errors", seconds: 60) {
       await node.status()?.errors == []
     }
+  }
+
+  private func start(flags: (Node) -> [String] = { _ in [] }) async throws {
+    for node in cluster.nodes {
+      try cluster.start(node, extra: flags(node), environment: disks.environment(of: node))
+    }
+    try await cluster.waitUntilReady()
+    try await waitUntilAllAreSafeToStop()
+  }
+
+  private func control(_ node: Node, _ words: String...) async throws -> Finished {
+    try await run(try Programs.ours("keelsonctl"), ["--endpoints", node.endpoint] + words)
+  }
+
+  /// Returns the revision of the last put.
+  private func putMebibytes(_ count: Int, at node: Node) async throws -> Int64 {
+    let client = try await node.client()
+    let value = String(repeating: "v", count: 1 << 20)
+    var revision: Int64 = 0
+    for number in 0..<count {
+      revision = try await client.put("large/\(number)", value).header.revision
+    }
+    return revision
   }
 
   private func waitUntilAllAreSafeToStop() async throws {

@@ -2,13 +2,16 @@
 
 #include <rocksdb/c.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #ifdef __cplusplus
 extern "C" {
 #endif
 
 /// Prepares the options for opening one database. Flushes and compactions by the functions below need that.
-void keelson_rocksdb_watch_errors(rocksdb_options_t *options);
+///
+/// Until the database is closed, each file operation of a flush or a compaction atomically increments `file_steps`.
+void keelson_rocksdb_add_listeners(rocksdb_options_t *options, uint64_t *file_steps);
 
 /// Flushes several column families and waits until that is durable. With the option atomic_flush, the flush is atomic.
 ///

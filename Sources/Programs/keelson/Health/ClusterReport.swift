@@ -12,7 +12,13 @@ struct ClusterReport: Sendable {
 
   func value() async -> Value {
     async let upgrade = upgrade()
-    let members = await concurrently(member.members) { await entry(of: $0) }
+    let known = member.members
+    async let standings = member.standings(of: known.map(\.id))
+    let entries = await concurrently(known) { await entry(of: $0) }
+    let proved = await standings
+    let members = zip(known, entries).map { other, entry in
+      entry.with("standing", proved[other.id].map { .string(ByteString($0.name)) })
+    }
 
     let leader = member.hasLeader ? member.status.leader : MemberID.none
     return Value.object([

@@ -34,7 +34,13 @@ extension Advice {
 
     ("etcdserver: no leader", checkMembers),
     ("etcdserver: request timed out", checkMembers),
-    ("etcdserver: unhealthy cluster", checkMembers),
+    (
+      "etcdserver: unhealthy cluster",
+      """
+      The change could cost the quorum, because a member is down, stopping or catching up, or its \
+      disk hangs. Run 'keelsonctl status' on a member's machine to find it.
+      """
+    ),
     ("etcdserver: rpc not supported for learner", "Give a voting member in --endpoints."),
     (
       "unknown service etcdserverpb.",

@@ -16,8 +16,11 @@ struct PodPreStop: AsyncParsableCommand {
       """,
     examples: ["keelsonctl pod pre-stop /etc/keelson/start/settings http://localhost:2381"])
 
-  @Argument(help: ArgumentHelp("The file, and the member's metrics port.", valueName: "settings"))
-  var words: [String] = []
+  @Argument(help: ArgumentHelp("The file with the pod's settings.", valueName: "settings"))
+  var settingsPath: String
+
+  @Argument(help: ArgumentHelp("The member's metrics port.", valueName: "URL"))
+  var metricsURL: String
 
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
@@ -25,10 +28,12 @@ struct PodPreStop: AsyncParsableCommand {
   private static let probeSeconds = 8.0
 
   func run() async throws {
-    guard words.count == 2, case .host(let host, let port) = try MemberURL(words[1]).place else {
-      throw Failure.badArguments("pod pre-stop requires a file with settings, and a URL")
+    guard case .host(let host, let port) = try MemberURL(metricsURL).place else {
+      throw Failure.badArguments("pod pre-stop requires a URL with a host and a port")
     }
-    guard let text = Descriptor.contents(of: words[0]) else { throw Failure.ofSystem(words[0]) }
+    guard let text = Descriptor.contents(of: settingsPath) else {
+      throw Failure.ofSystem(settingsPath)
+    }
     let environment = Subprocess.environment
     let pod = try PodSettings(
       String(decoding: text, as: UTF8.self), podName: environment["POD_NAME"] ?? "")

@@ -1,7 +1,9 @@
+internal import KeelsonEngine
+internal import KeelsonMVCC
 internal import KeelsonReplicaCore
 internal import Synchronization
 
-/// Runs a member's `Availability` and `DurableProgress`, and tells the observers when clients must leave.
+/// Runs `Availability` and `DurableProgress`, and tells the observers when clients must leave.
 ///
 /// A replica that hangs cannot notice that the cluster goes on without it. So the watchdog has a
 /// thread of its own, which waits neither for the disk nor for the store's lock. Thread-safe.
@@ -33,7 +35,8 @@ final class ReplicaWatchdog: Sendable {
     state.withLock { $0.observers.append(observer) }
   }
 
-  /// Passes an event to the `Availability`, executes its action, and returns whether a hang has ended.
+  /// Passes an event to the `Availability`, and executes its action.
+  /// - Returns: whether a hang has ended.
   @discardableResult
   func step(_ event: Availability.Event, _ shared: SharedMemberState) -> Bool {
     // Actions run under the lock, so that those of two threads cannot overtake each other.
@@ -82,11 +85,11 @@ final class ReplicaWatchdog: Sendable {
   private func sampleProgress(of shared: SharedMemberState, afterMilliseconds interval: Int) {
     let unsynced = shared.unsyncedIndex.load(ordering: .relaxed)
     let steps = shared.counters.engineSteps.load(ordering: .relaxed)
-    progress.withLock {
-      $0.sample(
-        unsyncedIndex: unsynced == 0 ? nil : unsynced, engineSteps: steps,
-        afterMilliseconds: interval)
-    }
+    let sample = DurableProgress.Sample(
+      unsyncedIndex: unsynced == 0 ? nil : unsynced,
+      engineSteps: steps + shared.store.engine.fileSteps,
+      logProbe: shared.logProbe.pendingWrite, dataProbe: shared.dataProbe.pendingWrite)
+    progress.withLock { $0.note(sample, afterMilliseconds: interval) }
   }
 
   /// Makes `run` notice at once that the member is stopping.

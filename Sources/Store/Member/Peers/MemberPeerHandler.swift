@@ -159,7 +159,7 @@ final class MemberPeerHandler: PeerHandler {
         return reply(.failure(PeerRefusal(.unavailable, "the member is starting")))
       }
       return reply(.success(upgrades.report(finalizes: payload == [1]).encoded))
-    case .standing: return reply(.success([shared.standing.rawValue]))
+    case .standing: return proveProgress(payload, reply)
     case .report:
       let refusal = PeerRefusal(.unavailable, "the member is busy, starting or stopping")
       return shared.report { reply($0.map { .success($0) } ?? .failure(refusal)) }
@@ -236,6 +236,17 @@ final class MemberPeerHandler: PeerHandler {
       submissions.append(submission)
     }
     for (index, error) in shared.queue.add(submissions) { submissions[index].refuse(error) }
+  }
+
+  private func proveProgress(
+    _ payload: Bytes, _ reply: @escaping @Sendable (Result<Bytes, PeerRefusal>) -> Void
+  ) {
+    guard let numbers = try? PeerCallCodec.decodeNumbers(payload), let index = numbers.first
+    else { return reply(.failure(Self.malformed)) }
+    Task { [shared] in
+      let standing = await shared.proveProgress(through: LogIndex(UInt64(bitPattern: index)))
+      reply(.success([standing.rawValue]))
+    }
   }
 
   private func hash(

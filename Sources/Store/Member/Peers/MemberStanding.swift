@@ -1,87 +1,54 @@
 internal import KeelsonPrimitives
-internal import KeelsonReplicaCore
-internal import Synchronization
 
-/// How far a quorum can rely on a member (ADR 56). The raw value is the wire code.
-enum MemberStanding: UInt8, Comparable, Sendable {
-  /// The member does not respond, or its storage is stalled.
-  case absent = 0
-  /// The member stores entries, but is starting, stopping, lagging or without a leader.
-  case storing = 1
-  case serving = 2
+/// What a member has proved when it was asked for a log index (ADR 56). The raw value is the wire
+/// code.
+package enum MemberStanding: UInt8, Sendable {
+  case silent = 0
+  /// A synced write has not completed in time, or the log or the engine is stalled.
+  case stalled = 1
+  case stopping = 2
+  /// The disks work, but the log lacks the index.
+  case behind = 3
+  /// The log has the index, but the member is starting, applying entries, or without a leader.
+  case storing = 4
+  case serving = 5
 
-  static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
+  /// Whether the member could acknowledge the next entry at once, and intends to go on.
+  var countsForQuorum: Bool { self == .storing || self == .serving }
+
+  /// The word for the standing in the cluster's report, which keelsonctl reads.
+  package var name: String { "\(self)" }
+
+  /// What is wrong with the member, as the rest of a sentence that starts with its name.
+  var fault: String? {
+    switch self {
+    case .silent: "does not respond"
+    case .stalled: "has a disk that does not complete writes in time"
+    case .stopping: "is stopping"
+    case .behind: "is still catching up with the log"
+    case .storing: "does not serve yet"
+    case .serving: nil
+    }
+  }
 
   init(_ response: Result<Bytes, PeerCallError>) {
     switch response {
-    case .success(let bytes): self = bytes.first.flatMap(Self.init) ?? .absent
+    case .success(let bytes): self = bytes.first.flatMap(Self.init) ?? .silent
     // Release 0.4.0 lacks the method, so its response is all that is known of it.
     case .failure(.refused(let refusal)):
-      self = [.unknownMethod, .notLeader].contains(refusal.code) ? .serving : .absent
-    case .failure: self = .absent
-    }
-  }
-}
-
-extension SharedMemberState {
-  /// Short enough to leave time for a membership change within a client's usual five seconds.
-  private static let standingTimeout = Duration.seconds(2)
-
-  var standing: MemberStanding {
-    if watchdog.stalledStorage != nil || watchdog.isHung { return .absent }
-    let isReady = serves.load(ordering: .acquiring) && hasJoined.load(ordering: .acquiring)
-    let isLeaving =
-      watchdog.isUnavailable || isStopping.load(ordering: .relaxed)
-      || isAboutToStop.load(ordering: .relaxed)
-    return isReady && !isLeaving ? .serving : .storing
-  }
-
-  /// Asks members, which may include this one, for their standing. The completion runs on any thread.
-  func askStandings(
-    of members: [MemberID], _ completion: @escaping @Sendable ([MemberID: MemberStanding]) -> Void
-  ) {
-    let responses = Responses()
-    let note: @Sendable (MemberID, MemberStanding) -> Void = { member, standing in
-      let all = responses.standings.withLock { standings in
-        standings[member] = standing
-        return standings
-      }
-      if all.count == members.count { completion(all) }
-    }
-
-    if members.isEmpty { completion([:]) }
-    for member in members {
-      if member != id, let peers {
-        peers.call(member, .standing, [], timeout: Self.standingTimeout) {
-          note(member, MemberStanding($0))
-        }
-      } else {
-        note(member, member == id ? standing : .absent)
-      }
+      self = [.unknownMethod, .notLeader].contains(refusal.code) ? .serving : .silent
+    case .failure: self = .silent
     }
   }
 
-  private final class Responses: Sendable {
-    let standings = Mutex<[MemberID: MemberStanding]>([:])
-  }
-}
+  /// Returns why the cluster needs a voter, or nil if a quorum of the other voters serves.
+  static func obstacleToStop(others: [(name: String, standing: Self)]) -> String? {
+    let quorum = (others.count + 1) / 2 + 1
+    let serving = others.count { $0.standing == .serving }
+    guard serving < quorum else { return nil }
 
-extension Member {
-  /// Stops counting as a member that others can rely on, although it serves until `stop`.
-  package func announceStop() { shared.isAboutToStop.store(true, ordering: .relaxed) }
-
-  /// Finds out whether the cluster would go on without this member: a quorum of the other voters serves,
-  /// and makes writes durable. The completion gets the reason if not, and runs on any thread.
-  package func checkSafeToStop(_ completion: @escaping @Sendable (_ obstacle: String?) -> Void) {
-    let voters = members.filter { !$0.isLearner }.map(\.id)
-    guard voters.contains(id) else { return completion(nil) }
-
-    let quorum = voters.count / 2 + 1
-    shared.askStandings(of: voters.filter { $0 != id }) { standings in
-      let serving = standings.values.count { $0 == .serving }
-      let obstacle =
-        "the quorum is \(quorum), and \(serving) of the other voters can serve and write"
-      completion(serving < quorum ? obstacle : nil)
-    }
+    let summary = "the quorum is \(quorum), and \(serving) of the other voters can serve and write"
+    let faults = others.compactMap { name, standing in standing.fault.map { "\(name) \($0)" } }
+    return ([summary] + faults).joined(separator: "; ")
   }
 }

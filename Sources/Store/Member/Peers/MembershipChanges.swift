@@ -7,9 +7,6 @@ internal import Synchronization
 struct MembershipChanges: Sendable {
   typealias Completion = @Sendable (Result<[ClusterMember], ProposalError>) -> Void
 
-  /// The voters that a quorum can rely on, because they respond and make writes durable.
-  private typealias Reliable = Set<MemberID>
-
   let shared: SharedMemberState
   let clock: any Clock
 
@@ -22,9 +19,11 @@ struct MembershipChanges: Sendable {
   // MARK: Changes
 
   func add(_ member: ClusterMember, by author: CommandAuthor, _ completion: @escaping Completion) {
-    decide({ refusal(toAdd: member, $0) }, completion) { reliable in
+    decide({ refusal(toAdd: member, $0) }, completion) { standings in
       var member = member
-      if !member.isLearner, wouldNeedNewVoter(reliable) {
+      // A new voter does not vote until a leader has confirmed it as new, so a quorum that needs it
+      // would deadlock. It is added as a learner instead, and promoted automatically.
+      if !member.isLearner, !standings.allowsNewVoter {
         member = ClusterMember(
           id: member.id, name: member.name, peerURLs: member.peerURLs,
           clientURLs: member.clientURLs, isLearner: true, isAutoPromoted: true)
@@ -48,19 +47,21 @@ struct MembershipChanges: Sendable {
     }
   }
 
-  /// Validates a change, and then executes or rejects it. A follower first does a linearizable read, because it may not
-  /// have applied a change that another member has just acknowledged.
+  /// Validates a change, and then executes or rejects it. A follower first does a linearizable
+  /// read, because it may not have applied a change that another member has just acknowledged.
   private func decide(
-    _ refusal: @escaping @Sendable (Reliable) -> ProposalError?, _ completion: @escaping Completion,
-    execute: @escaping @Sendable (Reliable) -> Void
+    _ refusal: @escaping @Sendable (VoterStandings) -> ProposalError?,
+    _ completion: @escaping Completion,
+    execute: @escaping @Sendable (VoterStandings) -> Void
   ) {
     let conclude: SubmissionQueue.ReadCompletion = { catchingUp in
-      shared.askStandings(of: voters.map(\.id)) { standings in
-        let reliable = Reliable(standings.filter { $0.value > .absent }.keys)
-        switch (catchingUp, refusal(reliable)) {
-        case (.success, nil): execute(reliable)
+      Task {
+        let standings = VoterStandings(await shared.standings(of: voters.map(\.id)))
+        switch (catchingUp, refusal(standings)) {
+        case (.success, nil): execute(standings)
         case (.success, let refusal?): completion(.failure(refusal))
-        // `unhealthy` is more informative than the read's error. Other validation errors may be based on stale state.
+        // `unhealthy` is more informative than the read's error. Other validation errors may be
+        // based on stale state.
         case (.failure, .unhealthy?): completion(.failure(.unhealthy))
         case (.failure(let error), _): completion(.failure(error))
         }
@@ -73,7 +74,8 @@ struct MembershipChanges: Sendable {
     shared.queue.signal()
   }
 
-  /// Promotes a learner. A follower forwards the request, because only the leader tracks the learner's progress.
+  /// Promotes a learner. A follower forwards the request, because only the leader tracks the
+  /// learner's progress.
   func promote(
     _ member: MemberID, by author: CommandAuthor = .member, _ completion: @escaping Completion
   ) {
@@ -153,15 +155,7 @@ struct MembershipChanges: Sendable {
     cluster.members.contains { $0.id != member && !Set($0.peerURLs).isDisjoint(with: peerURLs) }
   }
 
-  /// Whether a quorum of the enlarged cluster would need the new voter. That would deadlock, because a new voter does
-  /// not vote until a leader has confirmed it as new. It is then added as a learner, and promoted automatically. A
-  /// cluster's second voter is exempt.
-  private func wouldNeedNewVoter(_ reliable: Reliable) -> Bool {
-    let voters = voters.map(\.id)
-    return voters.count > 1 && voters.count(where: reliable.contains) < (voters.count + 1) / 2 + 1
-  }
-
-  private func refusal(toAdd member: ClusterMember, _ reliable: Reliable) -> ProposalError? {
+  private func refusal(toAdd member: ClusterMember, _ standings: VoterStandings) -> ProposalError? {
     if has(member.peerURLs) { return .peerURLExists }
     let learners = cluster.members.count(where: \.isLearner)
     if member.isLearner, learners >= shared.configuration.maxLearners { return .tooManyLearners }
@@ -173,20 +167,18 @@ struct MembershipChanges: Sendable {
       return .notEnoughStarted
     }
     // The new member may fail to start. As in etcd 3.7, a learner counts like a voter here.
-    return wouldNeedNewVoter(reliable) ? .unhealthy : nil
+    let allows = member.isLearner ? standings.allowsNewLearner : standings.allowsNewVoter
+    return allows ? nil : .unhealthy
   }
 
-  private func refusal(toRemove id: MemberID, _ reliable: Reliable) -> ProposalError? {
+  private func refusal(toRemove id: MemberID, _ standings: VoterStandings) -> ProposalError? {
     guard let member = cluster.member(id) else { return .memberNotFound }
     guard isStrict, !member.isLearner else { return nil }
     let rest = voters.filter { $0.id != id }
     if rest.isEmpty || rest.count(where: \.hasStarted) < rest.count / 2 + 1 {
       return .notEnoughStarted
     }
-    // Removing a member that is down cannot break the quorum. One whose engine is stalled may still
-    // acknowledge entries, and so be part of the only quorum that works.
-    if !reliable.contains(id), !isReachable(member) { return nil }
-    return rest.map(\.id).count(where: reliable.contains) < rest.count / 2 + 1 ? .unhealthy : nil
+    return standings.allowsRemoval(of: id, isConnected: isReachable(member)) ? nil : .unhealthy
   }
 
   private func refusal(toPromote id: MemberID) -> ProposalError? {

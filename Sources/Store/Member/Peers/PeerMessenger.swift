@@ -124,7 +124,7 @@ public struct PeerMethod: RawRepresentable, Hashable, Sendable {
   public static let release = PeerMethod(rawValue: 10)
   /// Gets what a member says about its own health.
   static let report = PeerMethod(rawValue: 11)
-  /// Gets a member's `MemberStanding`.
+  /// Gets a member's `MemberStanding` for the log index in the payload.
   static let standing = PeerMethod(rawValue: 12)
 }
 

@@ -24,7 +24,7 @@ extension ReplicaLoop {
     }
   }
 
-  private var reachesMajority: Bool {
+  var reachesMajority: Bool {
     disconnectedVoters.count * 2 < replica.cluster.members.count { !$0.isLearner }
   }
 

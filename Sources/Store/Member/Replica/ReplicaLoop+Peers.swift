@@ -99,7 +99,8 @@ extension ReplicaLoop {
     for peerEvents in contents.peerEvents {
       switch peerEvents {
       case .unreachable(let member): replica.step(.unreachable(member), into: &effects)
-      case .down(let member): replica.step(.down(member, now), into: &effects)
+      case .down(let member):
+        replica.step(reachesMajority ? .down(member, now) : .cutOff, into: &effects)
       case .logRead(let outcome): replica.step(.logRead(outcome), into: &effects)
       case .again(let submission): park(submission)
       case .forwardRefused(let refusals):

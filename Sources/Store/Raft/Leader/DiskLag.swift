@@ -16,8 +16,8 @@ struct DiskLag: Sendable {
   /// ratio is at most two, because an entry waits for at most one earlier sync.
   private static let ratio = 4
 
-  /// How many election timeouts lie between a stalled leader's attempts to hand over. An attempt that
-  /// fails, as it does if all disks are stalled, blocks writes for one timeout.
+  /// How many election timeouts lie between a stalled leader's attempts to hand over. An attempt
+  /// that fails, as it does if all disks are stalled, blocks writes for one timeout.
   private static let stalledTimeouts = 5
 
   private var sample: Sample?
@@ -41,9 +41,11 @@ struct DiskLag: Sendable {
     sample = timed
   }
 
+  /// Returns whether a leader whose disk is stalled may try to hand over now.
+  func isHandoverDue(electionTicks: Int) -> Bool { age >= Self.stalledTimeouts * electionTicks }
+
   /// Returns whether a quorum of other members is likely to have much faster disks than the leader.
-  func isFarBehind(electionTicks: Int, isStalled: Bool) -> Bool {
-    if isStalled, age >= Self.stalledTimeouts * electionTicks { return true }
+  func isFarBehind(electionTicks: Int) -> Bool {
     guard let sample, let commitTicks = sample.commitTicks else { return false }
     return sample.ticks >= max(Self.timeouts * electionTicks, Self.ratio * commitTicks)
   }

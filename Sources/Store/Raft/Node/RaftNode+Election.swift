@@ -26,7 +26,7 @@ extension RaftNode {
         electionElapsed = 0
         // A leader cannot serve until it has applied all committed entries, so a lagging member skips every other
         // election.
-        skipsElection = isBehind && !skipsElection
+        skipsElection = !isFitToLead && !skipsElection
         // Clear the leader even without campaigning, or this member would keep rejecting other candidates.
         if canCampaign, isVoteDurable, !skipsElection {
           campaign()
@@ -76,8 +76,11 @@ extension RaftNode {
       && recoveryStatus == .normal
   }
 
-  /// Whether the state machine has not yet applied all entries that it was told to apply, or cannot save them.
-  var isBehind: Bool { log.lastApplied < log.handedToApply || isDiskStalled }
+  /// Whether the state machine has not yet applied all entries that it was told to apply.
+  private var isBehind: Bool { log.lastApplied < log.handedToApply }
+
+  /// Whether this member could serve as soon as it is elected.
+  var isFitToLead: Bool { !isBehind && !isDiskStalled }
 
   mutating func campaign() {
     guard role != .leader, canCampaign else { return }
@@ -112,7 +115,7 @@ extension RaftNode {
 
   /// Campaigns at the leader's request, but only if this member could serve immediately.
   mutating func campaignForTransfer(of sender: MemberID) {
-    guard role == .follower, sender == leader, canCampaign, !isBehind else { return }
+    guard role == .follower, sender == leader, canCampaign, isFitToLead else { return }
     becomeCandidate(isTransfer: true)
   }
 

@@ -44,9 +44,10 @@ extension RaftNode {
     }
     let last = request.entries.last?.index ?? previous.index
     let commit = min(request.commit, last)
-    let isRepeated = acceptedAppend.map { $0 == (currentTerm, request.attempt, last) } ?? false
+    let accepted = AcceptedAppend(term: currentTerm, attempt: request.attempt, last: last)
+    let isRepeated = accepted == acceptedAppend
     let onlyCommits = isRepeated && known == request.entries.count && commit > commitIndex
-    acceptedAppend = (currentTerm, request.attempt, last)
+    acceptedAppend = accepted
     log.commit(through: commit)
     answerProbe(request.attempt, matching: last, from: leader)
 

@@ -22,8 +22,9 @@ extension RaftNode {
 
   /// Whether this is a leader whose disk is stalled or far behind those of a quorum, so that it should hand over.
   public var isDiskFarBehind: Bool {
-    role == .leader
-      && diskLag.isFarBehind(electionTicks: settings.electionTicks, isStalled: isDiskStalled)
+    guard role == .leader else { return false }
+    if isDiskStalled, diskLag.isHandoverDue(electionTicks: settings.electionTicks) { return true }
+    return diskLag.isFarBehind(electionTicks: settings.electionTicks)
   }
 
   /// Whether the disk hangs, and the cluster has committed nothing without it for as long.

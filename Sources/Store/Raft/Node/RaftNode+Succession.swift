@@ -1,33 +1,12 @@
 internal import KeelsonPrimitives
 
-/// The first round of pre-votes after a follower has lost its leader.
-struct Succession: Sendable {
-  /// A member that asks for pre-votes. The greater of two has the newer log, or else the lower ID.
-  struct Candidate: Comparable, Sendable {
-    let member: MemberID
-    let last: EntryID
-
-    static func < (left: Candidate, right: Candidate) -> Bool {
-      left.last == right.last ? left.member > right.member : right.last.isUpToDate(with: left.last)
-    }
-  }
-
-  /// Whether the leader is reported down, or has been silent for an election timeout.
-  var isOpen = false
-  /// The best request that arrived before this member had lost the leader.
-  var earlyRequest: (candidate: Candidate, isPreVote: Bool, message: Message)?
-  /// The best candidate that has this member's pre-vote, which may be the member itself.
-  var favorite: Candidate?
-  var preVotes = VoteCount()
-}
-
 /// Replacing a lost leader without a random delay (ADR 55).
 ///
 /// Each follower asks for pre-votes as soon as it has lost the leader, and an order among the
 /// candidates prevents a split vote. The member remains a follower meanwhile, so the leader's next
 /// message ends the round without a trace. If the round fails, the randomized timeout takes over.
 ///
-/// All of this only decides when pre-votes are requested and granted, so safety does not depend on it.
+/// This only decides when pre-votes are requested and granted, so safety does not depend on it.
 extension RaftNode {
   /// The ticks that a round has after the election timeout. The members' ticks are up to one apart.
   private static let successionTicks = 2
@@ -42,6 +21,13 @@ extension RaftNode {
     loseLeader(into: &effects)
   }
 
+  /// Closes a round that only a report has opened. If the fault is in a proxy that all members
+  /// share, the followers could otherwise reconnect first, and depose a working leader.
+  mutating func withdrawSuspicion() {
+    guard electionElapsed < settings.electionTicks else { return }
+    succession = Succession()
+  }
+
   /// Opens the round, or repeats this member's requests, which may have been lost or ignored.
   mutating func loseLeader(into effects: inout [Effect]) {
     guard role == .follower, leader != .none else { return }
@@ -51,8 +37,8 @@ extension RaftNode {
     }
 
     // A member that has granted a pre-vote does not compete with that candidate.
-    let isUncommitted = succession.favorite.map { $0.member == id } ?? true
-    guard succession.isOpen, isUncommitted, canSucceed else { return }
+    let supportsNoOther = succession.favorite.map { $0.member == id } ?? true
+    guard succession.isOpen, supportsNoOther, canSucceed else { return }
     if has(.skippedPreVote) { return becomeCandidate(isTransfer: true) }
     succession.favorite = Succession.Candidate(member: id, last: log.last)
     succession.preVotes.add(id, isGranted: true)
@@ -60,7 +46,7 @@ extension RaftNode {
   }
 
   /// Whether this member could win at once and serve. A write may span one tick on any disk.
-  private var canSucceed: Bool { canCampaign && !isBehind && pendingPersists.waitTicks <= 1 }
+  private var canSucceed: Bool { canCampaign && isFitToLead && pendingPersists.waitTicks <= 1 }
 
   /// Keeps a request until this member has lost the leader too, or hears from it. A request for a
   /// vote comes too early if a dead leader's last message has arrived after the pre-vote.
@@ -74,7 +60,7 @@ extension RaftNode {
     }
   }
 
-  /// Returns whether the order of the round allows a pre-vote for a candidate, and records it if so.
+  /// Returns whether the round's order allows a pre-vote for a candidate, and records it if so.
   mutating func favors(_ member: MemberID, _ request: VoteRequest) -> Bool {
     guard succession.isOpen, !has(.unorderedSuccession) else { return true }
     let candidate = Succession.Candidate(member: member, last: request.last)
@@ -83,7 +69,7 @@ extension RaftNode {
     return true
   }
 
-  /// Counts a granted pre-vote. A refusal decides nothing, because its sender may yet lose the leader.
+  /// Counts a granted pre-vote. A refusal decides nothing: its sender may yet lose the leader.
   mutating func countForSuccession(_ voter: MemberID) {
     // The favorite has withdrawn, so the two would otherwise wait for each other.
     if succession.favorite?.member == voter {

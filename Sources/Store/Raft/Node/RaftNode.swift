@@ -104,8 +104,8 @@ public struct RaftNode: Sendable {
   var forwarded: ForwardedReads
   /// The last start of replication that this member has answered without waiting for its disk.
   var answeredProbe: (term: Term, attempt: UInt32)?
-  /// The last append that this member has accepted: its term, its start of replication, and its last index.
-  var acceptedAppend: (term: Term, attempt: UInt32, last: LogIndex)?
+  /// The last append that this member has accepted.
+  var acceptedAppend: AcceptedAppend?
   var commitLag = CommitLag()
   var succession = Succession()
   /// The snapshot that is being installed.
@@ -296,6 +296,7 @@ public struct RaftNode: Sendable {
     case .installed(let mark): installed(mark)
     case .unreachable(let member): unreachable(member)
     case .down(let member): noteDown(member, into: &effects)
+    case .cutOff: withdrawSuspicion()
     case .removalKnown(let member): noteRemovalKnown(by: member)
     case .demoted(let member, let instance): restore(member, instance)
     case .admitted(let member, let instance): admit(member, instance)

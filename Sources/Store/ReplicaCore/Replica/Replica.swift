@@ -366,6 +366,7 @@ public final class Replica {
       stepRaft(.snapshotSent(to: member, last: last), into: &effects)
     case .forwardRefused(let refusals): refuse(refusals, into: &effects)
     case .unreachable(let member): stepRaft(.unreachable(member), into: &effects)
+    case .cutOff: stepRaft(.cutOff, into: &effects)
     case .down(let member, let now):
       advance(to: now)
       stepRaft(.down(member), into: &effects)

@@ -114,6 +114,8 @@ public enum ReplicaEvent: Sendable {
   case unreachable(MemberID)
   /// A member's process seems to have ended. The report may be wrong, late or repeated.
   case down(MemberID, MonotonicTime)
+  /// This member has no connections to a majority, so its reports of `down` prove nothing.
+  case cutOff
   /// Another member rejects this member's messages, because this member was removed from the cluster.
   case removalKnown(by: MemberID)
   /// The leader rejected forwarded proposals, or they were certainly not sent.
