@@ -523,7 +523,10 @@ class ValuesOnDisk(Case):
         def previous_values(stream):
             counts = []
             while len(counts) < keys:
-                counts += [self.count_values(event, 3) for event in nested(next(stream), 11)]
+                response = next(stream)
+                events = list(nested(response, 11))
+                self.assertTrue(events, f"the watch was cancelled: {response.hex()}")
+                counts += [self.count_values(event, 3) for event in events]
             return Counter(counts)
 
         with ThreadPoolExecutor(watches) as clients:
