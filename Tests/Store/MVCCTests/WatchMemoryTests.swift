@@ -93,6 +93,14 @@ struct WatchMemoryTests {
     #expect(events(of: all[1], within: budget)?.map(\.previous?.value.count) == [Self.valueBytes])
   }
 
+  @Test("are not deprived of memory by the values that the deletion has left on disk")
+  func heldBytes() throws {
+    let step = try coldStore(recentBytes: 10_000_000)
+    let before = step.store.heldBytes
+    try step.delete("a", end: "z")
+    #expect(step.store.heldBytes < before + Self.valueBytes)
+  }
+
   @Test("end as compacted if it can never fit")
   func tooLarge() throws {
     let step = try coldStore(recentBytes: 0)

@@ -25,7 +25,7 @@ final class RecentRecords: Sendable {
 
     /// Accounts for the size of an added event, or of a removed one if `sign` is -1.
     mutating func count(_ event: WatchEvent, _ sign: Int = 1) {
-      let replaced = event.previous?.byteCount ?? 0
+      let replaced = event.previousBytesInMemory
       byteCount += sign * (event.record.byteCount + replaced + RecentRecords.entryOverhead)
       replacedBytes += sign * replaced
     }
@@ -133,7 +133,7 @@ final class RecentRecords: Sendable {
           replacing: Self.releasedAtOnce - released.load(ordering: .relaxed)
         ) { gone.append($0) }
       }
-      released.add(gone.reduce(0) { $0 + ($1.previous?.byteCount ?? 0) }, ordering: .relaxed)
+      released.add(gone.reduce(0) { $0 + $1.previousBytesInMemory }, ordering: .relaxed)
       gone.removeAll(keepingCapacity: true)
     }
   }
@@ -161,7 +161,7 @@ final class RecentRecords: Sendable {
     {
       if left == 0 || bytesLeft <= 0 { return false }
       left -= 1
-      bytesLeft -= oldest.previous?.byteCount ?? 0
+      bytesLeft -= oldest.previousBytesInMemory
       state.count(oldest, -1)
       state.completeFrom = max(state.completeFrom, oldest.revision.main.next)
       state.events.removeFirst()

@@ -18,6 +18,9 @@ public struct WatchEvent: Sendable {
   /// Whether the previous version's value is evicted. `WatchSource.historyEvents` loads it.
   var lacksPreviousValue: Bool { previous?.lacksValue ?? false }
 
+  /// The size of the previous version, unless its value is evicted.
+  var previousBytesInMemory: Int { lacksPreviousValue ? 0 : previous?.byteCount ?? 0 }
+
   /// The event as a watch without `prev_kv` gets it.
   public var withoutPrevious: WatchEvent {
     var event = self
