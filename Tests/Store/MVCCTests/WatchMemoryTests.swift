@@ -8,10 +8,10 @@ import Testing
 
 @Suite("Watches of a large deletion of values on disk")
 struct WatchMemoryTests {
-  private static let keys = 100
+  private static let keys = 120
   private static let valueBytes = 10_000
 
-  /// A store with 1 MB of evicted values below `key/`, and one more at `other`.
+  /// A store with 1.2 MB of evicted values below `key/`, and one more at `other`.
   private func coldStore(recentBytes: Int) throws -> SteppedStore {
     var configuration = StoreConfiguration()
     configuration.recentRecordBytes = recentBytes
@@ -91,6 +91,20 @@ struct WatchMemoryTests {
 
     #expect(events(of: all[0], within: budget)?.count == Self.keys)
     #expect(events(of: all[1], within: budget)?.map(\.previous?.value.count) == [Self.valueBytes])
+  }
+
+  @Test("do not hold up the event of a single large value, which all its watches share")
+  func singleValue() throws {
+    let step = try coldStore(recentBytes: 10_000_000)
+    try step.put("large", String(repeating: "v", count: 1_500_000))
+    try step.store.writeToEngine()
+    while step.store.evictValues() {}
+    let all = try streams([request("large"), request("large")], in: step)
+
+    let budget = MemoryBudget(capacity: 0)
+    let previous = try all.map { try #require(events(of: $0, within: budget)?.first?.previous) }
+    #expect(previous[0].value.count == 1_500_000)
+    #expect(previous[0].storage === previous[1].storage)
   }
 
   @Test("are not deprived of memory by the values that the deletion has left on disk")

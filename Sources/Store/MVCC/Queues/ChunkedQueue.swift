@@ -15,8 +15,19 @@ struct ChunkedQueue<Element: Sendable>: Sendable {
   var first: Element? { chunks.first?.first }
 
   subscript(position: Int) -> Element {
+    get {
+      let (chunk, index) = place(of: position)
+      return chunks[chunk][index]
+    }
+    set {
+      let (chunk, index) = place(of: position)
+      chunks[chunk][index] = newValue
+    }
+  }
+
+  private func place(of position: Int) -> (chunk: Int, index: Int) {
     let (chunk, index) = (head + position).quotientAndRemainder(dividingBy: Self.chunkLength)
-    return chunks[chunk][chunk == 0 ? position : index]
+    return (chunk, chunk == 0 ? position : index)
   }
 
   mutating func append(_ element: Element) {

@@ -89,6 +89,16 @@ struct PlaceholderQueue<Element: Sendable>: Sendable {
     return found
   }
 
+  /// Replaces the first element that does not satisfy `isBefore`, if there is one.
+  mutating func replaceFirst(notBefore isBefore: (Element) -> Bool, by element: Element) {
+    for index in segments.indices {
+      let position = segments[index].elements.partition(isBefore)
+      guard position < segments[index].elements.count else { continue }
+      segments[index].elements[position] = element
+      return
+    }
+  }
+
   /// Iterates from the first element that does not satisfy `isBefore`, until `body` returns false.
   ///
   /// Cost of the search: O(log n), plus one step per later segment. It starts at the end, because most callers want

@@ -170,6 +170,19 @@ final class RecentRecords: Sendable {
     return true
   }
 
+  /// Gives an event the previous value that was loaded for it, so that all watches share one copy.
+  func complete(_ event: WatchEvent) {
+    state.withLock { state in
+      guard let old = Self.find(event.revision, in: state.events), old.lacksPreviousValue else {
+        return
+      }
+      state.events.replaceFirst(notBefore: { $0.revision < event.revision }, by: event)
+      state.count(old, -1)
+      state.count(event)
+      evict(&state, atMost: Self.evictedByWriter)
+    }
+  }
+
   /// Returns the event of a write, or nil if it has been evicted.
   func event(at revision: SubRevision) -> WatchEvent? {
     state.withLock { Self.find(revision, in: $0.events) }

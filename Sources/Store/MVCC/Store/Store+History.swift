@@ -1,4 +1,5 @@
 internal import KeelsonEngine
+internal import KeelsonMemory
 public import KeelsonPrimitives
 internal import Synchronization
 
@@ -36,7 +37,7 @@ extension Store: WatchSource {
     if from.rawValue < state.withLock({ $0.floor }) { throw .compacted }
     let end = min(through, completeRevision)
     if let slice = recent.slice(from: from, through: end, maxEvents: maxEvents, longest: longest) {
-      return try loading(evictedPrevious(of: slice.events), into: slice, load)
+      return try loading(evictedPrevious(of: slice.events), into: slice, areRecent: true, load)
     }
     // All events are in memory, so the read failed because there are too many.
     if longest < .max, from >= recent.completeFrom { return nil }
@@ -47,7 +48,8 @@ extension Store: WatchSource {
     guard let stored = try readHistory(from: from, through: last, maxEvents, longest, load) else {
       return nil
     }
-    let slice = try loading(predecessors(of: stored.events, above: floor), into: stored, load)
+    let slice = try loading(
+      predecessors(of: stored.events, above: floor), into: stored, areRecent: false, load)
     if from.rawValue < state.withLock({ $0.floor }) { throw .compacted }
     return slice
   }
@@ -86,7 +88,7 @@ extension Store: WatchSource {
   /// A small tombstone can have a large one, so the slice ends with the transaction in which they
   /// exceed `historyReadBytes`.
   private func loading(
-    _ missing: [MissingVersion], into whole: WatchEventSlice, _ load: HistoryLoad
+    _ missing: [MissingVersion], into whole: WatchEventSlice, areRecent: Bool, _ load: HistoryLoad
   ) throws(StoreError) -> WatchEventSlice {
     var slice = whole
     var wanted: [MissingVersion] = []
@@ -100,11 +102,15 @@ extension Store: WatchSource {
     }
     slice.events.removeAll { [last = slice.through] in $0.revision.main > last }
 
-    try load.add(bytes, through: slice.through)
+    // The recent changes have room for the values of ordinary writes, whose events then never wait.
+    let areShared = areRecent && (wanted.count == 1 || bytes <= MemoryLimits.unreservedBytes)
+    if !areShared { try load.add(bytes, through: slice.through) }
+
     for (one, record) in zip(wanted, try records(at: wanted.map(\.version.revision))) {
       let replacing = slice.events[one.position].revision.main
       if record == nil { try checkDropped(one.version.revision, by: replacing) }
       slice.events[one.position].previous = record
+      if areShared, record != nil { recent.complete(slice.events[one.position]) }
     }
     load.handOver(to: &slice.events)
     return slice
