@@ -132,6 +132,9 @@ public final class InProcessCall: @unchecked Sendable {
     call.cancel(CallStatus(.cancelled, "context canceled"))
   }
 
+  /// Releases the memory of a stream's last message, which now counts as unsent bytes.
+  package func releaseResponseMemory() { responseAllowance.withLock { $0 = nil } }
+
   /// Notifies the method that the caller can accept responses again.
   public func becameWritable() {
     guard let call, !call.isFinished else { return }

@@ -258,6 +258,10 @@ public final class ServerCall: @unchecked Sendable {
     releaseAllowance()
     // Do not spend time encoding a large message for a client that has disconnected.
     if isFinished || refuses(source) { return }
+    guard hasRoom(forBufferedResponse: source.count) else {
+      let text = "there is not enough memory to send a message of \(source.count) bytes as JSON"
+      return finish(CallStatus(.resourceExhausted, "\(text); try again, or use gRPC"))
+    }
     guard let session, !session.compresses(source.count, on: self) else {
       return send(source.whole())
     }

@@ -190,6 +190,7 @@ final class GatewayCall: @unchecked Sendable {
     case .success(let text):
       begin()
       responder.write(Bytes("{\"result\":".utf8) + text + Bytes("}\n".utf8))
+      if responses.isEmpty { call.releaseResponseMemory() }
     case .failure(let status):
       call.cancel()
       responses = []

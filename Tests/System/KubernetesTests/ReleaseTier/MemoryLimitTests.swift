@@ -29,7 +29,7 @@ struct MemoryLimitTests {
     arguments: [
       "concurrent_reads_wait_for_memory", "requests_that_can_never_fit",
       "deletion_returns_values_that_fit_the_budget", "twenty_watches_of_a_deletion",
-      "four_watches_of_a_huge_deletion",
+      "four_watches_of_a_huge_deletion", "gateway_watches_of_a_deletion",
     ])
   func valuesOnDisk(_ name: String) async throws {
     try await runPythonTests("memory/limits", ["ValuesOnDisk.test_" + name])

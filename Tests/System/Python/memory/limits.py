@@ -535,6 +535,25 @@ class ValuesOnDisk(Case):
         self.assertIsNone(self.member.process.child.poll(), self.member.process.log.read_text()[-2000:])
         self.assertEqual([counts.result() for counts in received], [{1: keys}] * watches)
 
+    def test_gateway_watches_of_a_deletion(self):
+        """Their JSON is not streamed, so a watch gets its events or an error."""
+        self.start_member(512, 3_000)
+        keys = {"key": base64.b64encode(b"cold/").decode(), "range_end": base64.b64encode(b"cold0").decode()}
+        connections = [self.enterContext(closing(Connection(self.member.endpoint, "", self.member.tls))) for _ in range(8)]
+        streams = [connection.stream("POST", "/v3/watch", {"create_request": keys | {"prev_kv": True}}) for connection in connections]
+        for stream in streams:
+            stream.readline()
+
+        def outcome(stream):
+            line = json.loads(stream.readline())
+            return len(line["result"]["events"]) if "result" in line else line["error"]["message"].split("; ")[-1]
+
+        with ThreadPoolExecutor(len(streams)) as clients:
+            outcomes = clients.map(outcome, streams)
+            self.call("DeleteRange", prefix(b"cold"))
+        self.assertEqual(set(outcomes) - {"try again, or use gRPC"}, {3_000})
+        until(lambda: metric(self.member, "keelson_request_memory_bytes") == 0, "the release of all reservations")
+
     def test_twenty_watches_of_a_deletion(self):
         self.watch_deletion(512, keys=5_000, watches=20)
 
