@@ -114,6 +114,7 @@ package struct ClusterStatus {
     for voter in members where voter.role != "learner" {
       switch voter.standing {
       case "stalled"?: return "the disk of \(voter.name) does not complete writes in time"
+      case "full"?: return "the disk of \(voter.name) is almost full"
       case "behind"?: return "\(voter.name) is still catching up with the log"
       case "stopping"?: return "\(voter.name) is stopping"
       default: continue

@@ -16,12 +16,12 @@ struct MemberStandingTests {
 
   @Test("counts for a quorum only with the index and a completed write, whatever else holds")
   func proof() {
-    for bits in 0..<64 {
+    for bits in 0..<128 {
       let has = { (bit: Int) in bits & (1 << bit) != 0 }
       let evidence = ProgressEvidence(
         isStopping: has(0), isStalled: has(1), hasWritten: has(2), hasStored: has(3),
-        hasApplied: has(4), isReady: has(5))
-      let isSound = !evidence.isStopping && !evidence.isStalled
+        hasApplied: has(4), isReady: has(5), hasFullDisk: has(6))
+      let isSound = !evidence.isStopping && !evidence.isStalled && !evidence.hasFullDisk
       let isProved = isSound && evidence.hasWritten && evidence.hasStored
       #expect(evidence.standing.countsForQuorum == isProved)
       if evidence.standing == .serving { #expect(!evidence.isIncomplete) }
@@ -40,13 +40,13 @@ struct MemberStandingTests {
 
   @Test(
     "keeps the others from stopping and from being removed, but not the member itself",
-    arguments: [MemberStanding.silent, .stalled, .stopping, .behind])
+    arguments: [MemberStanding.silent, .stalled, .stopping, .behind, .full])
   func unreliable(standing: MemberStanding) {
     let three = voters(standing, .serving, .serving)
     #expect(three.allowsRemoval(of: MemberID(1), isConnected: true))
     #expect(!three.allowsRemoval(of: MemberID(2), isConnected: true))
     #expect(!three.allowsNewVoter)
-    #expect(three.allowsNewLearner == (standing == .behind))
+    #expect(three.allowsNewLearner == [.behind, .full].contains(standing))
 
     let obstacle = MemberStanding.obstacleToStop(others: [("a", standing), ("c", .serving)])
     #expect(obstacle?.hasSuffix("; a \(standing.fault ?? "")") == true)

@@ -1,4 +1,5 @@
 internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
 internal import Synchronization
 
@@ -13,6 +14,7 @@ final class DiskProbe: Sendable {
     var attempts: UInt64 = 0
     var isWriting = false
     var completedWrites: UInt64 = 0
+    var isFull = false
   }
 
   private static let fileName = "disk-probe"
@@ -21,6 +23,10 @@ final class DiskProbe: Sendable {
   /// The shortest time between two writes. Clients can request them without authentication.
   private static let pause = Duration.milliseconds(20)
 
+  /// The free space that a member needs to go on: a segment of the log, or a flush of the engine.
+  private static let freeBytesMin: Int64 = 64 << 20
+
+  private let directory: String
   private let path: String
   private let files: any FileSystem
   private let syncs: Bool
@@ -28,6 +34,7 @@ final class DiskProbe: Sendable {
   private let wake = FutexSignal()
 
   init(directory: String, files: any FileSystem, syncs: Bool) {
+    self.directory = directory
     path = directory + "/" + Self.fileName
     self.files = files
     self.syncs = syncs
@@ -35,6 +42,9 @@ final class DiskProbe: Sendable {
 
   /// The number of writes that have succeeded.
   var completedWrites: UInt64 { state.withLock { $0.completedWrites } }
+
+  /// Whether the disk lacked space at the last write, which succeeds anyway because it overwrites.
+  var isFull: Bool { state.withLock { $0.isFull } }
 
   /// The number of the write in flight, if any.
   var pendingWrite: UInt64? { state.withLock { $0.isWriting ? $0.attempts : nil } }
@@ -83,7 +93,9 @@ final class DiskProbe: Sendable {
     }
 
     let hasSucceeded = file != nil
+    let freeBytes = LinuxFileSystem.freeBytes(at: directory) ?? .max
     state.withLock { state in
+      state.isFull = freeBytes < Self.freeBytesMin
       state.isWriting = false
       state.isRequested = false
       state.completedWrites += hasSucceeded ? 1 : 0

@@ -85,6 +85,7 @@ extension SharedMemberState {
       hasStored: durableIndex.load(ordering: .relaxed) >= index.rawValue,
       hasApplied: appliedIndex.load(ordering: .relaxed) >= index.rawValue,
       isReady: serves.load(ordering: .acquiring) && hasJoined.load(ordering: .acquiring)
-        && !watchdog.isUnavailable)
+        && !watchdog.isUnavailable,
+      hasFullDisk: logProbe.isFull || dataProbe.isFull)
   }
 }

@@ -12,6 +12,8 @@ package enum MemberStanding: UInt8, Sendable {
   /// The log has the index, but the member is starting, applying entries, or without a leader.
   case storing = 4
   case serving = 5
+  /// A disk has so little free space that the member may stop with the next writes.
+  case full = 6
 
   /// Whether the member could acknowledge the next entry at once, and intends to go on.
   var countsForQuorum: Bool { self == .storing || self == .serving }
@@ -24,6 +26,7 @@ package enum MemberStanding: UInt8, Sendable {
     switch self {
     case .silent: "does not respond"
     case .stalled: "has a disk that does not complete writes in time"
+    case .full: "has a disk that is almost full"
     case .stopping: "is stopping"
     case .behind: "is still catching up with the log"
     case .storing: "does not serve yet"

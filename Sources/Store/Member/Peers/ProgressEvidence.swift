@@ -10,10 +10,13 @@ struct ProgressEvidence {
   var hasApplied: Bool
   /// Whether the member has joined, has a leader, and takes clients.
   var isReady: Bool
+  var hasFullDisk = false
 
   var standing: MemberStanding {
     if isStopping { return .stopping }
-    if isStalled || !hasWritten { return .stalled }
+    if isStalled { return .stalled }
+    if hasFullDisk { return .full }
+    guard hasWritten else { return .stalled }
     guard hasStored else { return .behind }
     return hasApplied && isReady ? .serving : .storing
   }

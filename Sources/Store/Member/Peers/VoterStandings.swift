@@ -9,8 +9,10 @@ struct VoterStandings: Sendable {
   /// Whether the enlarged cluster has a quorum without the new voter.
   var allowsNewVoter: Bool { hasEnlargedQuorum(where: \.countsForQuorum) }
 
-  /// A learner changes no quorum, so a voter that is catching up has time until the promotion.
-  var allowsNewLearner: Bool { hasEnlargedQuorum { $0.countsForQuorum || $0 == .behind } }
+  /// A learner changes no quorum, so a voter that is catching up or needs space has time until the promotion.
+  var allowsNewLearner: Bool {
+    hasEnlargedQuorum { $0.countsForQuorum || [.behind, .full].contains($0) }
+  }
 
   func allowsRemoval(of voter: MemberID, isConnected: Bool) -> Bool {
     // Removing a member that is down cannot break the quorum. One whose engine is stalled may still
