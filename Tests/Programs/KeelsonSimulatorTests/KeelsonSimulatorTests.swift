@@ -158,21 +158,22 @@ struct KeelsonSimulatorTests {
   private static func seed(for bug: PlantedBug) -> UInt64 {
     switch bug {
     case .oldLeaseClock, .earlyMark: 2
-    case .deniedForward, .uncheckedAppend, .earlyCut: 4
-    case .forgetfulVoter, .replacedWrite: 5
+    case .clientLimitForPeers: 3
+    case .deniedForward, .earlyCut: 4
+    case .replacedWrite: 5
     case .engineAhead: 6
-    case .earlyMembership: 8
-    case .newDiskVoter: 13
+    case .forgetfulVoter: 8
+    case .newDiskVoter, .uncheckedAppend, .earlyMembership: 13
     case .trustedHeader: 21
-    case .hastyDeparture: 29
     case .blindBootstrap: 36
-    case .forgottenVote: 75
-    case .saltlessLog: 79
-    case .unnotedRemainder: 80
-    case .unconfirmedRead: 88
-    case .unalignedPieces: 116
-    case .oldTermCommit: 123
+    case .hastyDeparture: 66
+    case .unconfirmedRead: 114
+    case .forgottenVote: 118
     case .refusedNewcomer: 139
+    case .saltlessLog: 151
+    case .oldTermCommit: 260
+    case .unnotedRemainder: 261
+    case .unalignedPieces: 338
     default: 1
     }
   }

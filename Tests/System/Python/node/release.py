@@ -115,7 +115,8 @@ class Release(unittest.TestCase):
 
     def lose_volumes(self, *ordinals: int) -> None:
         self.kubectl("delete", "--wait=false", *(f"pvc/data-keelson-{ordinal}" for ordinal in ordinals))
-        self.kubectl("delete", *(f"pod/keelson-{ordinal}" for ordinal in ordinals))
+        # With a grace period, the pods would stop one after another, and repair each other.
+        self.kubectl("delete", "--now", *(f"pod/keelson-{ordinal}" for ordinal in ordinals))
 
     def wait_for_log(self, ordinal: int, text: str) -> None:
         until(f"keelson-{ordinal} to log {text!r}", lambda: text in self.kubectl("logs", f"keelson-{ordinal}"))
