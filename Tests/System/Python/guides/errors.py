@@ -153,8 +153,8 @@ STEPS = [
          "systemctl start keelson"),
     ("database space exceeded", "keelsonctl put large < large"),
 ]
-# A cluster with a member that is down would take too long here. The tests of membership changes expect this text.
-ELSEWHERE = {"etcdserver: unhealthy cluster"}
+# These need a cluster with a member that is down, or a cgroup. The tests of membership changes and of memory limits expect them.
+ELSEWHERE = {"etcdserver: unhealthy cluster", "the request needs more than the … MiB of memory"}
 
 
 class Errors(unittest.TestCase):

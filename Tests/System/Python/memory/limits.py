@@ -476,6 +476,7 @@ class ValuesOnDisk(Case):
         with self.assertRaises(grpc.RpcError) as refusal:
             self.call(method, message)
         self.assertEqual(refusal.exception.code(), grpc.StatusCode.INVALID_ARGUMENT)
+        self.assertRegex(refusal.exception.details(), r"the request needs more than the \d+ MiB of memory")
         self.assertIn("select less at a time, or give the member more memory", refusal.exception.details())
 
     def test_concurrent_reads_wait_for_memory(self):
