@@ -222,7 +222,8 @@ struct WriteShortcutTests {
     let cache = FieldJSONCache()
     for type in ResourceTable.kubernetes.types where type.isStoredAsProtobuf {
       let schema = try #require(type.storageSchema)
-      let (first, second) = (maker.object(schema), maker.object(schema))
+      let first = maker.object(schema)
+      let second = maker.object(schema)
       let relabeled = first.with(path: ["metadata", "labels", "l"], "<1>")
       let mixed = second.with("metadata", first["metadata"])
 

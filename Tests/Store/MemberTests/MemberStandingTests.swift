@@ -71,7 +71,8 @@ struct MemberStandingTests {
     defer { cluster.stopAll() }
     let leader = try await cluster.leader()
     let followers = try await cluster.followers()
-    let (lagging, other) = (followers[0].id, followers[1].id)
+    let lagging = followers[0].id
+    let other = followers[1].id
     try await waitUntil("started members") { leader.members.allSatisfy { !$0.clientURLs.isEmpty } }
 
     cluster.network.lose { message in

@@ -133,7 +133,8 @@ struct ReadShortcutTests {
     let row = try first.row(of: record)
     for now: Int64 in row.isReusable ? [0, 1_893_456_100, 1_900_000_000, 4_000_000_000] : [0] {
       let writer = ResponseEncoder(first.type, version: version, form: first.form, now: now)
-      var (reused, encoded) = (Bytes(), Bytes())
+      var reused = Bytes()
+      var encoded = Bytes()
       row.append(in: try #require(writer.table).context, to: &reused)
       try writer.appendRow(record, to: &encoded)
       #expect(text(reused) == text(encoded), comment)
