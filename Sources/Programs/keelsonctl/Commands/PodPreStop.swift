@@ -17,10 +17,10 @@ struct PodPreStop: AsyncParsableCommand {
     examples: ["keelsonctl pod pre-stop /etc/keelson/start/settings http://localhost:2381"])
 
   @Argument(help: ArgumentHelp("The file with the pod's settings.", valueName: "settings"))
-  var settingsPath: String
+  var settingsPath: String?
 
   @Argument(help: ArgumentHelp("The member's metrics port.", valueName: "URL"))
-  var metricsURL: String
+  var metricsURL: String?
 
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
@@ -28,6 +28,9 @@ struct PodPreStop: AsyncParsableCommand {
   private static let probeSeconds = 8.0
 
   func run() async throws {
+    guard let settingsPath, let metricsURL else {
+      throw Failure.badArguments("pod pre-stop requires a file with settings, and a URL")
+    }
     guard case .host(let host, let port) = try MemberURL(metricsURL).place else {
       throw Failure.badArguments("pod pre-stop requires a URL with a host and a port")
     }
