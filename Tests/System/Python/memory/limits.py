@@ -537,23 +537,29 @@ class ValuesOnDisk(Case):
         self.assertEqual([counts.result() for counts in received], [{1: keys}] * watches)
 
     def test_gateway_watches_of_a_deletion(self):
-        """Their JSON is not streamed, so a watch gets its events or an error."""
-        self.start_member(512, 3_000)
+        """Their JSON is not streamed, so a watch that finds no memory gets an error, and resumes later."""
+        count = 3_400
+        self.start_member(512, count)
         keys = {"key": base64.b64encode(b"cold/").decode(), "range_end": base64.b64encode(b"cold0").decode()}
-        connections = [self.enterContext(closing(Connection(self.member.endpoint, "", self.member.tls))) for _ in range(8)]
-        streams = [connection.stream("POST", "/v3/watch", {"create_request": keys | {"prev_kv": True}}) for connection in connections]
-        for stream in streams:
-            stream.readline()
+
+        def watch(**fields):
+            connection = self.enterContext(closing(Connection(self.member.endpoint, "", self.member.tls)))
+            stream = connection.stream("POST", "/v3/watch", {"create_request": keys | {"prev_kv": True} | fields})
+            return stream, int(json.loads(stream.readline())["result"]["header"]["revision"])
 
         def outcome(stream):
             line = json.loads(stream.readline())
             return len(line["result"]["events"]) if "result" in line else line["error"]["message"].split("; ")[-1]
 
+        streams, revisions = zip(*(watch() for _ in range(8)), strict=True)
         with ThreadPoolExecutor(len(streams)) as clients:
             outcomes = clients.map(outcome, streams)
             self.call("DeleteRange", prefix(b"cold"))
-        self.assertEqual(set(outcomes) - {"try again, or use gRPC"}, {3_000})
+        self.assertLessEqual(set(outcomes), {count, "try again, or use gRPC"})
+
         until(lambda: metric(self.member, "keelson_request_memory_bytes") == 0, "the release of all reservations")
+        resumed, _ = watch(start_revision=revisions[0] + 1)
+        self.assertEqual(outcome(resumed), count)
 
     def test_twenty_watches_of_a_deletion(self):
         self.watch_deletion(512, keys=5_000, watches=20)
