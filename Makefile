@@ -123,12 +123,11 @@ check:
 test: $(if $(FILTER),,lint) test-build
 	@$(if $(RELEASE_IS_CURRENT),$(WITH_RELEASE)) KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier quick
 
-# The instruction counts hardly depend on load, so they use the time in which the tests wait.
+# The instruction counts come last, because the Kubernetes rows are up to 13 % higher on a busy machine.
 test-release: trial
-	@{ [ -n "$$FILTER" ] || exec scripts/bench/check-instructions $(RELEASE)/release $(QUICK)/release/keelson-bench; } & counts=$$!; \
-	  trap 'kill $$counts 2> /dev/null; exit 130' INT TERM; \
-	  $(WITH_RELEASE) $(WITH_TRIAL) KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier release; status=$$?; \
-	  wait $$counts || { echo "FAILED: the instruction counts; repeat them with: make check-instructions"; exit 1; }; exit $$status
+	@$(WITH_RELEASE) $(WITH_TRIAL) KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier release; status=$$?; \
+	  [ -n "$$FILTER" ] || scripts/bench/check-instructions $(RELEASE)/release $(QUICK)/release/keelson-bench || \
+	  { echo "FAILED: the instruction counts; repeat them with: make check-instructions"; exit 1; }; exit $$status
 
 # The programs are the tarball's.
 test-published: all-test-build
