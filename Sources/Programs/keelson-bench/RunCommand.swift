@@ -14,7 +14,7 @@ struct RunCommand: AsyncParsableCommand {
       Groups of rows: \(Bench.workloads.map(\.id).joined(separator: ", ")). The last one is measured only if you \
       name it. With --output FILE --keep, the tables are added to a document that is already there.
 
-      The command fails if the server does not survive the group stress, or leaves a small request unanswered there.
+      If a group or a row cannot be measured, the command writes the other ones, and then fails.
       """)
 
   @Option(help: "The keelson program.")
@@ -113,6 +113,11 @@ struct RunCommand: AsyncParsableCommand {
     }
     try write(bench, machine, keeping: earlier)
     try await bench.group.shutdownGracefully()
+
+    guard bench.report.failures.isEmpty else {
+      let parts = bench.report.failures.keys.sorted().joined(separator: ", ")
+      throw BenchError("these parts could not be measured: \(parts)")
+    }
   }
 
   /// Returns the folder for the data file and the plot of a page.

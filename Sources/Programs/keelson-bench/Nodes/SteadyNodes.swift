@@ -13,6 +13,9 @@ final class SteadyNodes: Sendable {
   private let latencies = Mutex(Latencies())
   /// The number of concurrent lists in a flood.
   private static let floodWidth = 64
+  /// The number of kubelets that reconnect at a time. One thread does the handshakes of all, so with
+  /// more of them its own backlog could exceed the server's handshake timeout.
+  private static let reconnectWidth = 1_000
 
   init(_ fleet: NodeFleet, _ server: KubernetesServer) {
     (self.fleet, self.server) = (fleet, server)
@@ -56,8 +59,8 @@ final class SteadyNodes: Sendable {
         its status. Two informers each watch all pods, Nodes and Leases.
 
         The load then continues for \(Int(seconds / 10)) s, while one user keeps \(Self.floodWidth) lists in flight that scan \
-        all pods. Afterwards the member restarts twice, and all kubelets reconnect at once and renew their Leases. The first \
-        time, they resume their watches from before the flood. The second time, they list first.
+        all pods. Afterwards the member restarts twice, and the kubelets reconnect, \(Self.reconnectWidth) at a time, and \
+        renew their Leases. The first time, they resume their watches from before the flood. The second time, they list first.
         """,
       columns: ["", "keelson"], rows: rows)
   }
@@ -123,7 +126,7 @@ final class SteadyNodes: Sendable {
     return Double(rejected.load(ordering: .relaxed)) / Double(sent)
   }
 
-  /// Restarts the server, and reconnects all kubelets at once. Any failed request fails the run.
+  /// Restarts the server, and reconnects all kubelets. Any failed request fails the run.
   /// - Returns: the seconds from the start of the process until all Leases were renewed, and until all watches were open.
   private func restart(_ bench: Bench, resumingAfter revision: String?) async throws -> (
     leases: Double, all: Double
@@ -133,7 +136,7 @@ final class SteadyNodes: Sendable {
     let start = ProcessClock.now
     _ = try await server.start(on: bench.loop)
     let lastRenewal = Mutex(start)
-    try await NodeFleet.forEach(fleet.count, width: fleet.count) { [fleet] node in
+    try await NodeFleet.forEach(fleet.count, width: Self.reconnectWidth) { [fleet] node in
       try await fleet.connect(node: node)
       try await fleet.renewLease(node)
       lastRenewal.withLock { $0 = ProcessClock.now }

@@ -45,6 +45,7 @@ extension Bench {
         log("\(row.id): CPU \(cpu.map(\.brief).joined(separator: " against ")) µs")
       } catch {
         log("\(row.id): \(error)")
+        report.failures[row.id] = "\(error)"
         table.rows.append(load + ["error: \(error)"])
       }
     }
