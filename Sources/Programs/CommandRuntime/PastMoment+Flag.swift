@@ -6,15 +6,17 @@ internal import KeelsonPrimitives
 package import KeelsonStoredObjects
 
 extension PastMoment {
+  /// A change is dated up to a tenth of a second after it was made, and its time may be copied at once.
+  private static var lead: Duration { .milliseconds(101) }
+
   /// Parses the value of `--at`: a duration before now, an RFC 3339 time, or a time
-  /// of today in the local time zone.
+  /// of day in the local time zone.
   package init(at text: String, flag: String = "--at") throws(Failure) {
     let now = Duration.nanoseconds(LinuxClock().wallTime().nanoseconds)
     if let age = GoSyntax.duration(text), age >= .zero {
       self = .time(now - age, text: text)
-    } else if let seconds = Timestamp.seconds(ByteString(text)) ?? Self.today(at: text, now) {
-      // A change is dated up to a tenth of a second after it was made, and its time may be copied at once.
-      guard .seconds(seconds) <= now + .milliseconds(101) else {
+    } else if let seconds = Timestamp.seconds(ByteString(text)) ?? Self.lastTime(at: text, now) {
+      guard .seconds(seconds) <= now + Self.lead else {
         throw .badArguments("\(flag) \(text) is in the future")
       }
       let digits = text.dropFirst(19).prefix { $0 == "." || $0.isNumber }
@@ -36,8 +38,8 @@ extension PastMoment {
     }
   }
 
-  /// Returns the Unix time of `HH:MM` or `HH:MM:SS`.
-  private static func today(at text: String, _ now: Duration) -> Int64? {
+  /// Returns the Unix time at which it last was `HH:MM` or `HH:MM:SS`: today, or else yesterday.
+  package static func lastTime(at text: String, _ now: Duration) -> Int64? {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false)
     let numbers = parts.filter { $0.count <= 2 && $0.allSatisfy(\.isNumber) }.compactMap {
       Int32($0)
@@ -46,15 +48,20 @@ extension PastMoment {
       numbers.allSatisfy({ $0 < 60 })
     else { return nil }
 
-    var seconds = time_t(now.components.seconds)
-    var local = unsafe tm()
-    tzset()
-    unsafe localtime_r(&seconds, &local)
-    unsafe local.tm_hour = numbers[0]
-    unsafe local.tm_min = numbers[1]
-    unsafe local.tm_sec = numbers.count == 3 ? numbers[2] : 0
-    // The library finds out whether daylight saving time applied then.
-    unsafe local.tm_isdst = -1
-    return Int64(unsafe mktime(&local))
+    func time(daysAgo: Int32) -> Int64 {
+      var seconds = time_t(now.components.seconds)
+      var local = unsafe tm()
+      tzset()
+      unsafe localtime_r(&seconds, &local)
+      unsafe local.tm_mday -= daysAgo
+      unsafe local.tm_hour = numbers[0]
+      unsafe local.tm_min = numbers[1]
+      unsafe local.tm_sec = numbers.count == 3 ? numbers[2] : 0
+      // The library finds out whether daylight saving time applied then.
+      unsafe local.tm_isdst = -1
+      return Int64(unsafe mktime(&local))
+    }
+    let today = time(daysAgo: 0)
+    return .seconds(today) <= now + lead ? today : time(daysAgo: 1)
   }
 }
