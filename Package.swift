@@ -311,10 +311,16 @@ let package = Package(
       "ObjectTools/ObjectPrinting",
       ["APIMachinery", "Documents", "Kinds", "StoredObjects", "Primitives", "Serialization"]),
     module(
+      "ObjectTools/Operations",
+      [
+        "APIMachinery", "Dependencies", "Documents", "Primitives", "Serialization", "StoredObjects",
+      ]),
+    module(
       "ObjectTools/ObjectRecovery",
       [
         "APIMachinery", "Controllers", "Dependencies", "Documents", "FieldManager", "Kinds",
-        "StoredObjects", "ObjectPrinting", "Memory", "Primitives", "Registry", "Serialization",
+        "Operations", "StoredObjects", "ObjectPrinting", "Memory", "Primitives", "Registry",
+        "Serialization",
       ]),
     module(
       "ObjectTools/TakeoverPreflight",
@@ -333,7 +339,8 @@ let package = Package(
       "ObjectTools/ObjectSources",
       [
         "APIMachinery", "Access", "Controllers", "Dependencies", "Documents", "Kinds", "Manifests",
-        "StoredObjects", "ObjectPrinting", "Primitives", "Registry", "Requests", "Serialization",
+        "StoredObjects", "ObjectPrinting", "Operations", "Primitives", "Registry", "Requests",
+        "Serialization",
       ], settings: unoptimized),
     module(
       "ObjectTools/AccessReview",
@@ -461,8 +468,8 @@ let package = Package(
       "Adapters/Recovery",
       [
         "APIMachinery", "Archive", "Documents", "Encryption", "Environment", "LinuxEnvironment",
-        "MVCC", "Member", "ObjectRecovery", "Memory", "Primitives", "Serialization", "SnapshotFile",
-        "StoredObjects",
+        "MVCC", "Member", "ObjectRecovery", "Memory", "Operations", "Primitives", "Serialization",
+        "SnapshotFile", "StoredObjects",
       ]),
     module(
       "Adapters/Revocation",
@@ -476,9 +483,9 @@ let package = Package(
       [
         "APIMachinery", "Access", "Archive", "Authentication", "Authorization", "Documents",
         "Encryption", "Environment", "HTTPTransport", "KeelsonClient", "KubernetesConnection",
-        "LinuxEnvironment", "Manifests", "Member", "ObjectPrinting", "ObjectSources", "Primitives",
-        "Recovery", "Registry", "ReplicaCore", "Serialization", "SnapshotFile", "StoredObjects",
-        "URLs",
+        "LinuxEnvironment", "Manifests", "Member", "ObjectPrinting", "ObjectSources", "Operations",
+        "Primitives", "Recovery", "Registry", "ReplicaCore", "Serialization", "SnapshotFile",
+        "StoredObjects", "URLs",
       ], settings: unoptimized),
 
     // Servers: the APIs that a member serves.
@@ -547,8 +554,9 @@ let package = Package(
         "HTTPTransport", "Identity", "Kinds", "KubernetesAuthentication", "KubernetesCaches",
         "KubernetesMetrics", "KubernetesRuntime", "KubernetesWebhooks", "LinuxEnvironment", "MVCC",
         "ManifestFolders", "Manifests", "Member", "StoredObjects", "ObjectPrinting",
-        "ObjectRecovery", "Memory", "Primitives", "Proxy", "Recovery", "Registry", "ReplicaCore",
-        "Requests", "Revocation", "Serialization", "SnapshotFile", "Telemetry", deque,
+        "ObjectRecovery", "Memory", "Operations", "Primitives", "Proxy", "Recovery", "Registry",
+        "ReplicaCore", "Requests", "Revocation", "Serialization", "SnapshotFile", "Telemetry",
+        deque,
       ]),
     module(
       "Servers/JobObjects",
@@ -612,16 +620,16 @@ let package = Package(
         "APIMachinery", "AccessReview", "Authentication", "Authorization", "Certificates",
         "CommandRuntime", "Descriptors", "Documents", "Encryption", "Environment", "Identity",
         "KeelsonClient", "LinuxEnvironment", "ManifestFolders", "Manifests", "ObjectPrinting",
-        "ObjectSources", "Primitives", "Requests", "Serialization", "SourceClients", "Storage",
-        "StoredObjects",
+        "ObjectSources", "Operations", "Primitives", "Requests", "Serialization", "SourceClients",
+        "Storage", "StoredObjects",
       ], settings: unoptimized),
     module(
       "Programs/Console",
       [
         "APIMachinery", "AccessReview", "Authorization", "CKeelsonConsole", "Certificates",
         "CommandRuntime", "Documents", "Encryption", "HTTPServer", "HTTPTransport", "KeelsonClient",
-        "KubernetesConnection", "Manifests", "ObjectPrinting", "ObjectQueries", "Primitives",
-        "Replication", "Requests", "Serialization", "SourceClients", "URLs",
+        "KubernetesConnection", "Manifests", "ObjectPrinting", "ObjectQueries", "Operations",
+        "Primitives", "Replication", "Requests", "Serialization", "SourceClients", "URLs",
       ], settings: unoptimized),
     module(
       "Programs/Credentials",
@@ -662,10 +670,10 @@ let package = Package(
         "Diagnosis", "Documents", "Encryption", "Environment", "EtcdProtocol", "HTTPTransport",
         "Jobs", "KeelsonClient", "Kubeadm", "KubernetesConnection", "LinuxEnvironment", "MVCC",
         "ManifestFolders", "ManifestRepositories", "Manifests", "Member", "ObjectPrinting",
-        "ObjectQueries", "ObjectSources", "PodBootstrap", "Primitives", "Recovery", "ReplicaCore",
-        "Replication", "Requests", "S3", "Serialization", "ServiceRecords", "SnapshotFile",
-        "SnapshotInput", "SourceClients", "StoreMigration", "StoredObjects", "TakeoverPreflight",
-        "URLs", "Admission", "Controllers", "Kinds", protobuf,
+        "ObjectQueries", "ObjectSources", "PodBootstrap", "Operations", "Primitives", "Recovery",
+        "ReplicaCore", "Replication", "Requests", "S3", "Serialization", "ServiceRecords",
+        "SnapshotFile", "SnapshotInput", "SourceClients", "StoreMigration", "StoredObjects",
+        "TakeoverPreflight", "URLs", "Admission", "Controllers", "Kinds", protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], settings: unoptimized),
     program(
@@ -784,10 +792,9 @@ let package = Package(
         "APIMachinery", "Archive", "Authentication", "BackupTasks", "Certificates", "ClusterSetup",
         "CommandRuntime", "Console", "Credentials", "Diagnosis", "Documents", "Encryption",
         "Environment", "EtcdProtocol", "HTTPTransport", "KeelsonClient", "Kubeadm",
-        "KubernetesConnection",
-        "Member", "ObjectQueries", "ObjectSources", "Primitives", "ProcessHarness", "Recovery",
-        "Replication", "Revocation", "Serialization", "SnapshotFile", "SourceClients",
-        "StoreMigration", "StoredObjects", protobuf,
+        "KubernetesConnection", "Member", "ObjectQueries", "ObjectSources", "Primitives",
+        "ProcessHarness", "Recovery", "Replication", "Revocation", "Serialization", "SnapshotFile",
+        "SourceClients", "StoreMigration", "StoredObjects", protobuf,
       ]),
     tests("Network/ServiceRecords", ["ServiceRecords"]),
     tests(
@@ -828,8 +835,8 @@ let package = Package(
       [
         "APIMachinery", "Admission", "Audit", "Authentication", "Authorization", "Certificates",
         "Controllers", "CoreKinds", "Dependencies", "Documents", "Encoding", "FieldManager",
-        "Kinds", "KubernetesRecordings", "ObjectRecovery", "StoredObjects", "Primitives",
-        "Registry", "Requests", "Serialization", "TakeoverPreflight",
+        "Kinds", "KubernetesRecordings", "ObjectRecovery", "StoredObjects", "Operations",
+        "Primitives", "Registry", "Requests", "Serialization", "TakeoverPreflight",
       ]),
     support("TestPeers", ["ProcessHarness", "TestSupport"]),
     tests(

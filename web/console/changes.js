@@ -1,4 +1,4 @@
-// The live timeline, with one entry for each transaction.
+// The live timeline, with one row for each operation.
 
 import { get, pause } from "./api.js";
 import { difference } from "./diff.js";
@@ -6,10 +6,11 @@ import { namespaceField } from "./namespaces.js";
 import { badge, checkbox, command, deferred, element, failure, field, filters, fullName, kindField, link, more, objectLink, state, time, timeField } from "./dom.js";
 
 const POLL_MILLISECONDS = 2000;
-const ENTRIES_MAX = 1000;
-/** Pages can be short or empty. So many are read to find a screenful, before the user is asked. */
-const PAGES_MAX = 10;
-const SCREEN_ENTRIES = 25;
+/** The number of changes that fills a screen, and that at which the live part of the list starts over. */
+const SCREEN_CHANGES = 100;
+const LIVE_CHANGES = 2000;
+/** The number of objects that an open operation shows at a time. */
+const OBJECTS_SHOWN = 200;
 /** How far the leader's clock may be behind the browser's. */
 const CLOCK_TOLERANCE_MILLISECONDS = 60_000;
 export const HISTORY_HINT = "History needs the verb “read” on history.keelson.dev, in the whole cluster or in the chosen namespace.";
@@ -35,114 +36,103 @@ export function namespaceOf({ namespace, resource }, kinds) {
 async function timeline(filter) {
   const list = element("div.card.timeline");
   const [empty, end] = [state("No changes", !filter.until && "New ones appear here as they happen."), element("div")];
-  const [omissions, offer] = [element("div"), element("div")];
-  const tally = controllerTally(filter);
+  const [omissions, tally, offer] = [element("div"), element("p.muted"), element("div")];
   const request = { ...filter, controllers: filter.controllers || filter.all ? "mark" : "count" };
-  const entries = (items, backups) => items.map((item) => entry({ ...item, backups }, filter));
+  // Newest first. The first page is read again after each change, because its operations may go on.
+  let pages = [];
+  let rows = new Map();
 
   async function read(position) {
-    const page = await get("history", { ...request, ...position });
-    tally.add(page, position);
-    const notice = omission(page);
-    if (notice && !omissions.textContent.includes(notice.textContent)) omissions.append(notice);
-    return page;
+    return { ...(await get("operations", { ...request, ...position })), backups: position.backups };
   }
 
-  /** Without a start, the list is no accident but the whole history, so it gets no command. */
-  function offerUndo() {
-    const rows = [...list.children].filter((node) => node.undoable);
-    if (!filter.since || !rows.length) return offer.replaceChildren();
-    const writes = { first: rows.at(-1).undoable.first, last: rows[0].undoable.last, backups: rows.at(-1).backups };
-    offer.replaceChildren(...undoCommand("To undo what people and their tools did in this list:", writes, filter));
+  function draw() {
+    const operations = pages.flatMap(({ items, backups }) => items.map((item) => ({ ...item, backups })));
+    // An unchanged operation keeps its row, which the user may have opened.
+    const key = ({ firstRevision, lastRevision, id, summary, consequences }) => [firstRevision, lastRevision, id, summary, consequences.length].join();
+    rows = new Map(operations.map((operation) => [key(operation), rows.get(key(operation)) ?? operationRow(operation, filter)]));
+    list.replaceChildren(...rows.values());
+
+    const notices = pages.flatMap((page) => [omission(page), warning(page.gap), ...page.unlisted.map(tooLarge)]).filter(Boolean);
+    omissions.replaceChildren(...new Map(notices.map((notice) => [notice.textContent, notice])).values());
+    tally.replaceChildren(...leftOut(pages, filter));
+    offer.replaceChildren(...periodOffer(operations, filter));
   }
 
-  function append({ items, before, compactedRevision, isComplete, backupsBefore, backups, gap }, pages = 1, goal = list.children.length + SCREEN_ENTRIES) {
-    list.append(...entries(items, backups));
-    offerUndo();
+  function drawEnd({ before, compactedRevision, isComplete, backupsBefore, backups }) {
     if (!before && !backupsBefore) {
       const beginning = `The ${filter.since ? "period" : "history"} begins here.`;
-      return [warning(gap), element("p.muted", compactedRevision && !isComplete ? "Earlier changes are compacted." : beginning)];
+      return end.replaceChildren(element("p.muted", compactedRevision && !isComplete ? "Earlier changes are compacted." : beginning));
     }
 
     const source = { before: before ?? backupsBefore, backups: backups || !before };
-    const older = (...progress) => async () => {
-      const last = list.lastChild;
-      const page = await read(source);
+    const shown = pages;
+    end.replaceChildren(more(`Show older changes${source.backups ? " from the backups" : ""}`, async () => {
+      const page = await read({ ...source, changes: source.backups ? 1 : SCREEN_CHANGES });
       // The list may have started over meanwhile.
-      return (!last || last.isConnected) && append({ ...page, backups: source.backups }, ...progress);
-    };
-    if (source.backups) return [warning(gap), more("Show older changes from the backups", older(PAGES_MAX))];
-    return pages < PAGES_MAX && list.children.length < goal ? deferred(older(pages + 1, goal)) : more("Show older changes", older());
+      if (pages !== shown) return;
+      pages.push(page);
+      draw();
+      drawEnd(page);
+    }));
   }
 
-  async function follow(after) {
-    for (;;) {
-      await pause(POLL_MILLISECONDS);
-      const counted = tally.count;
-      const page = await read({ after });
-      for (let pages = 1; page.before && pages < PAGES_MAX; pages++) {
-        const { items, before } = await read({ after, before: page.before });
-        Object.assign(page, { items: [...page.items, ...items], before });
-      }
-      after = page.revision;
-      // If even more has happened, start over rather than leave a gap.
-      if (page.before) {
-        list.replaceChildren();
-        tally.startOver(counted);
-      }
-      list.prepend(...entries(page.items));
-      if (page.items.length) offerUndo();
+  /** Shows only one page, and returns the revision after which it starts. */
+  function startWith(page) {
+    pages = [page];
+    draw();
+    drawEnd(page);
+    return page.before ? page.before - 1 : page.compactedRevision;
+  }
 
-      let { before, backups } = page;
-      while (page.items.length && list.children.length > ENTRIES_MAX) {
-        [before, backups] = [list.lastChild.revision + 1, list.lastChild.backups];
-        list.lastChild.remove();
+  async function follow(start) {
+    for (let seen = pages[0].revision; ; ) {
+      await pause(POLL_MILLISECONDS);
+      const news = await get("history", { ...request, after: seen });
+      seen = news.revision;
+      if (news.isComplete && !news.items.length && !news.controllerChanges) continue;
+
+      const page = await read({ after: start, changes: LIVE_CHANGES });
+      if (page.isComplete) {
+        pages[0] = page;
+        draw();
+      } else {
+        // Too much has happened, or a compaction has reached the list. Start over rather than leave a gap.
+        start = startWith(await read({ changes: SCREEN_CHANGES }));
       }
-      if (before) end.replaceChildren(element("div", append({ items: [], before, backups }, PAGES_MAX)));
     }
   }
 
-  const first = await read();
-  end.append(element("div", append(first)));
+  const start = startWith(await read({ changes: SCREEN_CHANGES }));
   const hasEnded = new Date(filter.until) < new Date(Date.now() - CLOCK_TOLERANCE_MILLISECONDS);
-  if (!hasEnded) follow(first.revision).catch((error) => list.before(failure(error, HISTORY_HINT)));
-  return [omissions, tally.node, offer, list, empty, end];
+  if (!hasEnded) follow(start).catch((error) => list.before(failure(error, HISTORY_HINT)));
+  return [omissions, tally, offer, list, empty, end];
 }
 
-/** Adds up how many changes by controllers the pages of a list have left out, and says so. */
-function controllerTally(filter) {
-  const node = element("p.muted");
-  let oldest = Infinity;
-
-  function draw() {
-    if (filter.controllers || filter.all) return;
-    if (!tally.count) return node.replaceChildren();
-    const changes = `${tally.count} ${tally.count === 1 ? "change" : "changes"}`;
-    node.replaceChildren(`${changes} by controllers left out. `, link("changes", { ...filter, controllers: true }, "Show them"));
-  }
-
-  const tally = {
-    node,
-    count: 0,
-    add({ controllerChanges, before }, position = {}) {
-      // A long list drops its oldest rows, and reads them again on demand.
-      if (position.after || (position.before ?? 0) <= oldest) tally.count += controllerChanges ?? 0;
-      if (!position.after) oldest = Math.min(oldest, before ?? position.before ?? Infinity);
-      draw();
-    },
-    startOver(dropped) {
-      tally.count -= dropped;
-      oldest = Infinity;
-      draw();
-    },
-  };
-  return tally;
+/** Says how many changes by controllers the pages of a list have left out. */
+function leftOut(pages, filter) {
+  const count = pages.reduce((sum, page) => sum + page.controllerChanges, 0);
+  if (!count || filter.controllers || filter.all) return [];
+  return [`${count} ${count === 1 ? "change" : "changes"} by controllers left out. `, link("changes", { ...filter, controllers: true }, "Show them")];
 }
 
-/** Shows the command for the writes of a range of revisions that match a filter. Unlike times, revisions are exact. */
-function undoCommand(caption, { first, last, backups }, { resource, namespace, user }) {
-  const range = ["--revision", String(first - 1), "--until-revision", String(last)];
-  const words = [resource, range, namespace && ["-n", namespace], user && `--author=${user}`, backups && "--from-backups"];
+function tooLarge(revision) {
+  return element("p.muted", `Revision ${revision} has too many changes to list. Filter by namespace or kind to see them.`);
+}
+
+/** Without a start, the list is no accident but the whole history, so it gets no command. Unlike times, revisions are exact. */
+function periodOffer(operations, filter) {
+  const undoable = operations.filter(({ byController }) => !byController);
+  if (!filter.since || !undoable.length) return [];
+  const { firstRevision, backups } = undoable.at(-1);
+  const last = undoable.reduce((newest, { lastRevision }) => Math.max(newest, lastRevision), 0);
+  const period = ["--revision", String(firstRevision - 1), "--until-revision", String(last)];
+  return undoCommand("To undo what people and their tools did in this list:", [filter.resource, period], backups, filter);
+}
+
+/** Shows the command for the selected writes that match a filter. */
+function undoCommand(caption, selection, backups, { namespace, user }) {
+  const words = [...selection, namespace && ["-n", namespace], user && `--author=${user}`, backups && "--from-backups"];
   return [element("p.caption", caption), command("kube undo", ...words)];
 }
 
@@ -161,30 +151,34 @@ export function authorName({ user, impersonator, manager }) {
   return `${impersonator ? `${impersonator} as ` : ""}${user}${manager ? ` (${manager})` : ""}`;
 }
 
-/** Returns the row of a transaction. With the filter that has selected its changes, it offers to undo them. */
-function entry({ changes, count, applySet, tooLarge, ...stamp }, filter) {
-  // `undo` leaves the work of controllers to them.
-  const isUndoable = count > changes.length || changes.some((each) => !each.byController);
-  const undoable = isUndoable && { first: changes[0].revision, last: stamp.revision, backups: stamp.backups };
-  const offer = () => undoable && [
-    undoCommand("To undo this change:", undoable, filter),
-    stamp.time && element("p.links", link("changes", { ...filter, since: stamp.time.replace(/\.\d+Z$/, "Z") }, "Changes from here on")),
+/** Returns the row of an operation, which opens to its objects and its `undo` command. */
+function operationRow({ id, summary, changes, consequences, firstRevision, lastRevision, time: moment, author, tool, backups }, filter) {
+  const stamp = { revision: firstRevision === lastRevision ? lastRevision : `${firstRevision}–${lastRevision}`, time: moment, backups };
+  stamp.author = author ?? (tool && { user: "unknown", manager: tool });
+  const offer = () => id && [
+    undoCommand("To undo this operation:", [id, filter.resource], backups, filter),
+    moment && element("p.links", link("changes", { ...filter, since: moment.replace(/\.\d+Z$/, "Z") }, "Changes from here on")),
   ];
-  const node = count === 1 && !applySet ? change(changes[0], stamp, offer) : batch({ changes, count, applySet, tooLarge }, stamp, offer);
-  return Object.assign(node, { undoable });
+  if (firstRevision === lastRevision && changes.length === 1 && !consequences.length) return change(changes[0], stamp, offer);
+
+  const actions = new Set(changes.map(({ action }) => action));
+  const followed = consequences.length > 0 && element("span.muted", ` and ${consequences.length} by controllers`);
+  const namespaces = [...new Set(changes.map(({ namespace }) => namespace).filter(Boolean))];
+  const place = !filter.namespace && namespaces.length > 0 && element("span.muted", ` in ${namespaces.length > 1 ? `${namespaces.length} namespaces` : namespaces[0]}`);
+  const size = badge(`${changes.length} ${changes.length === 1 ? "write" : "writes"}`, actions.size === 1 ? changes[0].action : "changed");
+  return row([size, element("span.title", summary, place, followed)], stamp, async () => [
+    offer(),
+    objects(changes, backups),
+    consequences.length > 0 && [element("p.caption", "What controllers did in consequence:"), objects(consequences, backups)],
+  ]);
 }
 
-function batch({ changes, count, applySet, tooLarge }, stamp, offer) {
-  const size = tooLarge ? "too large to list" : `${count} ${count === 1 ? "object" : "objects"}`;
-  const restored = applySet?.restores ? ` (back to version ${applySet.restores})` : "";
-  const title = applySet
-    ? [badge(applySet.restores ? "rollback" : "applied"), element("span.title", element("span.muted", "Apply set "), applySet.name, element("span.muted", ` version ${applySet.version}${restored}${stamp.author ? "" : ` by ${applySet.user}`}, ${size}`))]
-    : [badge("batch"), element("span.title", `One transaction, ${size}`)];
-  return row(title, stamp, async () => [
-    offer(),
-    element("div.card", changes.map((each) => change(each, stamp))),
-    count > changes.length && element("p.muted", `And ${count - changes.length} more. Filter by namespace or kind to see them.`),
-  ]);
+function objects(changes, backups) {
+  const rest = changes.slice(OBJECTS_SHOWN);
+  return [
+    element("div.card", changes.slice(0, OBJECTS_SHOWN).map((each) => change(each, { ...each, backups }))),
+    rest.length > 0 && more(`Show more of the other ${rest.length}`, async () => objects(rest, backups)),
+  ];
 }
 
 /** Returns a row that opens to the diff of one change. */
@@ -212,7 +206,7 @@ export function changeDifference(found, version) {
 /** Returns the row of a revision, which opens to the result of `load`. */
 export function row(title, { revision, time: moment, author, backups }, load) {
   const stamp = element("span.muted.stamp", author && element("span.author", authorName(author), " · "), time(moment), ` · revision ${revision}`);
-  const node = element("details", { revision, backups }, element("summary", title, stamp));
+  const node = element("details", element("summary", title, stamp));
   node.addEventListener("toggle", () => node.append(deferred(load)), { once: true });
   return node;
 }

@@ -4,6 +4,7 @@ internal import KeelsonEncryption
 internal import KeelsonEnvironment
 internal import KeelsonMemory
 internal import KeelsonObjectRecovery
+internal import KeelsonOperations
 internal import KeelsonPrimitives
 internal import KeelsonStoredObjects
 
@@ -41,6 +42,10 @@ extension StoreRecovery {
     if search.releaseNamespaces.count > 1 {
       let namespaces = search.releaseNamespaces.joined(separator: ", ")
       throw SourceFailure("several namespaces have that release: \(namespaces). Choose one with -n")
+    }
+    if let unused = search.unusedExceptions.first {
+      throw SourceFailure(
+        "nothing was written, because --except \(unused.title) is none of the selected objects")
     }
     await search.addVersions(from: period.history, root: keys.prefix.root)
 

@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonObjectRecovery
+package import KeelsonOperations
 package import KeelsonPrimitives
 package import KeelsonStoredObjects
 
@@ -14,6 +15,9 @@ package struct UndoRequest: Sendable {
   package var author: ByteString?
   package var namespace: ByteString?
   package var release: ByteString?
+  package var operation: OperationID?
+  /// The objects that stay as they are, such as `deployments.apps/web`.
+  package var exceptions: [ByteString] = []
 
   package init() {}
 
@@ -23,6 +27,8 @@ package struct UndoRequest: Sendable {
     author = body["author"]?.string
     namespace = body["namespace"]?.string
     release = body["release"]?.string
+    operation = body["operation"]?.string.flatMap { OperationID(String($0)) }
+    exceptions = body.list("except").compactMap(\.string)
     try body.checkFields(against: value.with("until", body["until"]?.string.map(Value.string)))
   }
 
@@ -32,6 +38,8 @@ package struct UndoRequest: Sendable {
       .with("author", author.map(Value.string))
       .with("namespace", namespace.map(Value.string))
       .with("release", release.map(Value.string))
+      .with("operation", operation.map { .string(ByteString($0.description)) })
+      .with("except", exceptions.isEmpty ? nil : .array(exceptions.map(Value.string)))
   }
 }
 
@@ -52,6 +60,18 @@ extension RecoveryRequest {
     selection.namespace = undo.namespace
     selection.release = undo.release
     selection.labels = labels
+    selection.operation = undo.operation
+    selection.exceptions = try undo.exceptions.map { title in
+      let parts = title.split(separator: "/").map(ByteString.init)
+      guard parts.count == 2 else {
+        throw SourceFailure("--except takes a kind and a name, such as deployment/web")
+      }
+      guard let type = table.type(named: parts[0]) else {
+        throw SourceFailure(String(table.errorMessage(word: parts[0])))
+      }
+      return ObjectReference(
+        type, namespace: type.isNamespaced ? undo.namespace : nil, name: parts[1])
+    }
     if objects.contains(where: { $0.resource == UndoRequest.allResources }) { return selection }
 
     selection.objects = try objects.map { resource, namespace, name in

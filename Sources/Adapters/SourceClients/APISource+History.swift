@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 package import KeelsonObjectSources
+package import KeelsonOperations
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
 package import KeelsonStoredObjects
@@ -59,7 +60,8 @@ extension APISource {
     let query: Parameters =
       historyQuery(selection.type, in: selection.namespace) + [
         ("user", selection.author ?? ""), selection.sinceParameter, selection.untilParameter,
-        ("controllers", selection.omitsControllers ? "count" : "mark"),
+        ("controllers", selection.omitsControllers ? "count" : "mark"), ("traits", "true"),
+        ("after", selection.after.map { ByteString($0.rawValue) } ?? ""),
       ]
     var (gaps, unlisted, wantsMore) = (HistoryGaps(), [ByteString](), true)
     func pass(_ entries: [Value]) -> Bool {
@@ -68,12 +70,7 @@ extension APISource {
           unlisted.append("revision \(entry.number("revision")) has too many changes to list")
         }
         for change in entry.list("changes").reversed() where wantsMore {
-          wantsMore = body(
-            StoreChange(
-              change.string("action"), of: change.string("resource") + "/" + change.string("name"),
-              in: change["namespace"]?.string, at: Revision(change.number("revision")),
-              time: ChangeTime.parse(entry.string("time")), by: ChangeAuthor(entry["author"]),
-              isControllerWork: change["byController"] == true))
+          wantsMore = body(StoreChange(change, in: entry))
         }
       }
       return wantsMore
@@ -86,6 +83,7 @@ extension APISource {
     }
 
     var page = try await history(query)
+    gaps.newest = Revision(page.number("revision"))
     gaps.add(of: page, for: selection)
     while pass(page.list("items")), let before = page["before"]?.integerValue {
       page = try await history(query + [("before", ByteString(before))])

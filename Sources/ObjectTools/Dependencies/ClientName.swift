@@ -14,8 +14,9 @@ package enum ClientName {
   /// writes whose manager it does not know.
   private static let deployTools: Set<ByteString> = [
     "argocd-application-controller", "argocd-controller", "clusterctl", "flux", "helm",
-    "helm-controller", "istioctl", "kapp", "keelsonctl", "kubeadm", "kustomize-controller",
-    "pulumi-resource-kubernetes", "terraform", "before-first-apply", "unknown",
+    "helm-controller", "istioctl", "kapp", "keelson", "keelsonctl", "kubeadm",
+    "kustomize-controller", "pulumi-resource-kubernetes", "terraform", "before-first-apply",
+    "unknown",
   ]
 
   /// The names that HTTP and Kubernetes libraries give a program which does not name itself.

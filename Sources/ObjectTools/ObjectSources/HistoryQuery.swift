@@ -8,6 +8,8 @@ package struct HistoryQuery {
   package var since: Duration?
   /// The end of the period, which includes it.
   package var until: Duration?
+  /// The revision after which a list of changes starts. Its times may then be unknown.
+  package var after: Revision?
   package var author: ByteString?
   package var type: ResourceType?
   package var namespace: ByteString?
@@ -31,6 +33,8 @@ package struct HistoryQuery {
 package struct HistoryGaps {
   /// The revision up to which the history is compacted, or zero.
   package var compacted = Revision.zero
+  /// The revision through which a list of changes was read.
+  package var newest = Revision.zero
   /// The number of changes that `omitsControllers` has left out.
   package var controllerChanges = 0
   /// Whether a backup target has older history, which was not read.
@@ -49,31 +53,5 @@ package struct HistoryGaps {
   package var reach: HistoryReach {
     if let reportedReach, reportedReach.oldest == compacted { return reportedReach }
     return HistoryReach(oldest: compacted, cause: .unknown)
-  }
-}
-
-/// The creation, modification or deletion of an object.
-package struct StoreChange {
-  package let action: ByteString
-  /// The object's resource and name, such as `deployments.apps/web`.
-  package let title: ByteString
-  package let namespace: ByteString?
-  package let revision: Revision
-  package let time: Duration?
-  package let author: ChangeAuthor?
-  /// False if the source cannot tell.
-  package let isControllerWork: Bool
-
-  package init(
-    _ action: ByteString, of title: ByteString, in namespace: ByteString?, at revision: Revision,
-    time: Duration?, by author: ChangeAuthor?, isControllerWork: Bool
-  ) {
-    self.action = action
-    self.title = title
-    self.namespace = namespace
-    self.revision = revision
-    self.time = time
-    self.author = author
-    self.isControllerWork = isControllerWork
   }
 }

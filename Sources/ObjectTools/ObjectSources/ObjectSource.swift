@@ -3,6 +3,7 @@ package import KeelsonAccess
 package import KeelsonDocuments
 internal import KeelsonKinds
 package import KeelsonManifests
+package import KeelsonOperations
 package import KeelsonPrimitives
 internal import KeelsonRegistry
 package import KeelsonSerialization

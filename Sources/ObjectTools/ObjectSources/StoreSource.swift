@@ -1,10 +1,7 @@
 internal import KeelsonAPIMachinery
 package import KeelsonAccess
-internal import KeelsonControllers
-internal import KeelsonDependencies
 package import KeelsonDocuments
 package import KeelsonManifests
-internal import KeelsonObjectPrinting
 package import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonRequests
@@ -80,92 +77,6 @@ package final class StoreSource: ObjectSource {
       if revision == .zero { revision = pages.revision }
       for record in page { try await body(record) }
     }
-  }
-
-  package func versions(
-    of object: ObjectReference, _ query: HistoryQuery, _ body: (ObjectVersion) throws -> Void
-  ) async throws -> HistoryGaps {
-    try await forEachVersion(of: object.key, query) { version in
-      let record = version.record
-      try body(
-        ObjectVersion(
-          record.value.isEmpty ? nil : StoredObject(record, type: object.type),
-          at: record.modRevision, number: version.number, time: version.time,
-          by: version.author, isCompacted: version.isCompacted))
-    }
-  }
-
-  package func changes(_ query: HistoryQuery, _ body: (StoreChange) -> Bool) async throws
-    -> HistoryGaps
-  {
-    let prefix = query.type?.prefix(namespace: query.namespace) ?? Bytes(ResourceType.root.utf8)
-    let table = try await kinds().table
-    var found: [StoreChange] = []
-    var controllerChanges = 0
-    var hasAuthors = false
-    var values: [Bytes: Bytes] = [:]
-
-    var gaps = try await forEachVersion(of: prefix, query) { version in
-      let record = version.record
-      let author = version.author
-      hasAuthors = hasAuthors || author != nil
-      guard let type = table.type(ofKey: record.key),
-        let identity = type.identity(ofKey: record.key),
-        query.namespace == nil || query.namespace == identity.namespace,
-        query.type != nil || !ObjectChange.isRoutine(type),
-        !record.key.starts(with: CollectorProbe.keyPrefix)
-      else { return }
-
-      // The compacted versions are the whole store, which is too much to hold for a mere hint.
-      let previous = values.removeValue(forKey: record.key)
-      if version.number > 0, query.omitsControllers || !version.isCompacted {
-        values[record.key] = record.value
-      }
-
-      guard !version.isCompacted, query.matches(version.time, author) else { return }
-      // Once authors are recorded, a modification without one is a status update.
-      if hasAuthors, author == nil, version.number > 1, !ObjectChange.isRoutine(type) { return }
-
-      let write = PastWrite(
-        type, identity, version: version.number, from: previous.flatMap { StoredValue($0).object },
-        to: StoredValue(record.value).object, by: author)
-      let isControllerWork = write.isControllerWork
-      if query.omitsControllers, isControllerWork {
-        controllerChanges += 1
-        return
-      }
-
-      // A controller removes an object that has finalizers, so the user's write must say "deleted".
-      let isDeletion = version.number == 0 || query.omitsControllers && write.kind == .deletion
-      found.append(
-        StoreChange(
-          isDeletion ? "deleted" : version.number == 1 ? "created" : "modified",
-          of: type.qualifiedName + "/" + identity.name, in: identity.namespace,
-          at: record.modRevision, time: version.time, by: author,
-          isControllerWork: isControllerWork))
-    }
-
-    gaps.controllerChanges = controllerChanges
-    _ = found.reversed().allSatisfy(body)
-    return gaps
-  }
-
-  private func forEachVersion(
-    of key: Bytes, _ query: HistoryQuery, _ body: (RecordVersion) throws -> Void
-  ) async throws -> HistoryGaps {
-    guard let history else { throw SourceFailure("manifests have no history") }
-    if let readArchivedVersions { return try readArchivedVersions(key, query.since, body) }
-
-    let last = traits.moment == nil ? .zero : revision
-    let compacted = try await history.forEachVersion(of: [key]) {
-      if last == .zero || $0.record.modRevision <= last { try body($0) }
-    }
-    var gaps = HistoryGaps(compacted: compacted)
-    if compacted != .zero {
-      // The versions are shown already, and the cause must not make the command fail.
-      gaps.reportedReach = try? await history.reach()
-    }
-    return gaps
   }
 
   package func apply(

@@ -66,9 +66,7 @@ package struct ConsoleAPI: Sendable {
   private func read(_ path: String, _ query: QueryParameters) async throws -> Response {
     func text(_ name: String) -> String { String(query[ByteString(name)] ?? "") }
     func forward(to endpoint: InspectionEndpoint) async throws -> Response {
-      try await client.send(
-        "GET", String(endpoint.rawValue),
-        query: query.all.map { (percentEncoded(String($0.name)), String($0.value)) })
+      try await get(endpoint, query.all.map { (String($0.name), String($0.value)) })
     }
     let namespace = text("namespace").isEmpty ? nil : text("namespace")
     if let complaint = namespace.map(ByteString.init).flatMap(NamespaceName.errorMessage) {
@@ -79,6 +77,8 @@ package struct ConsoleAPI: Sendable {
     switch path {
     case "/api/session": return try await session()
     case "/api/history": return try await forward(to: .history)
+    case "/api/operations":
+      return try await OperationPage.read(query) { try await get(.history, $0) }
     case "/api/search": return try await forward(to: .search)
     case "/api/health": return try await forward(to: .health)
     case "/api/usage": return try await forward(to: .usage)
@@ -102,6 +102,13 @@ package struct ConsoleAPI: Sendable {
       return (200, try await target.access(in: namespace).rights(of: user).value)
     default: return Self.failure(404, "not found")
     }
+  }
+
+  private func get(_ endpoint: InspectionEndpoint, _ parameters: [(String, String)]) async throws
+    -> Response
+  {
+    try await client.send(
+      "GET", String(endpoint.rawValue), query: parameters.map { (percentEncoded($0), $1) })
   }
 
   private func object(_ apiVersion: String, _ plural: String, _ namespace: String?, _ name: String)

@@ -1,6 +1,6 @@
 internal import KeelsonCommandRuntime
 
-/// The bounds of the console's pages for keys.
+/// The bounds of the console's pages.
 enum ConsoleLimits {
   /// The number of keys and folders at which a page of the tree ends.
   static let treeEntries = 100
@@ -14,4 +14,7 @@ enum ConsoleLimits {
   static let textBytes = 64 * 1024
   /// The part of a binary value that is shown in hexadecimal.
   static let binaryBytes = 4 * 1024
+  /// The number of pages of a member's history that one page of operations is read from. An operation that reaches
+  /// further is shown in parts.
+  static let historyPages = 20
 }

@@ -5,6 +5,7 @@ package import KeelsonCommandRuntime
 internal import KeelsonDocuments
 internal import KeelsonObjectPrinting
 package import KeelsonObjectSources
+internal import KeelsonOperations
 package import KeelsonPrimitives
 internal import KeelsonSerialization
 package import KeelsonStoredObjects

@@ -7,6 +7,9 @@ struct UndoCommandTests {
   @Test("reverses the selected writes through both APIs, and from backups")
   func commands() async throws { try await runPythonTests("review/undoing") }
 
+  @Test("reverses one of the operations that history lists")
+  func operations() async throws { try await runPythonTests("review/operations") }
+
   @Test("continues into the backups, fails across a gap, and names an earlier timeline", .release)
   func past() async throws { try await runPythonTests("review/finding_the_past") }
 

@@ -7,8 +7,8 @@ internal import KeelsonStoredObjects
 /// An apply or a rollback in one transaction. keelsonctl runs it itself, or sends it to a member.
 package struct AtomicRequest: Sendable {
   package static let apiVersion = "keelson.dev/v1"
-  /// The field manager of an apply's writes.
-  package static let fieldManager = ObjectImport.fieldManager
+  /// The tool that the history shows for an apply. The fields belong to kubectl's manager.
+  package static let toolName: ByteString = "keelson"
   package static let path = "/apis/\(apiVersion)/apply"
   /// The media type of a body with several named files.
   package static let filesType = "application/vnd.keelson.files+json"

@@ -1,5 +1,6 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
+internal import KeelsonOperations
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects

@@ -1,3 +1,4 @@
+internal import KeelsonOperations
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects

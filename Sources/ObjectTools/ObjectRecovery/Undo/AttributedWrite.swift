@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDependencies
 internal import KeelsonDocuments
+internal import KeelsonOperations
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 
@@ -34,6 +35,8 @@ struct AttributedWrite {
   let kind: PastWrite.Kind
   /// Whether the selection includes its object, before the write or after it.
   let isOfSelectedObject: Bool
+  /// Whether it is a write of the selected operation, if there is one.
+  let isOfSelectedOperation: Bool
   /// A deletion that follows from another one has the cause of that one.
   let cause: Cause
 
@@ -150,7 +153,9 @@ private struct Replay {
     writes.append(
       AttributedWrite(
         entry: entry, old: old, type: type, kind: change.kind,
-        isOfSelectedObject: selection.includesObject(of: change), cause: cause))
+        isOfSelectedObject: selection.includesObject(of: change),
+        isOfSelectedOperation: selection.includesOrigin(
+          of: change, at: request.revision, by: entry.author), cause: cause))
   }
 
   /// Whether the deletion of an object that was bound to go with another one is no act of its own.

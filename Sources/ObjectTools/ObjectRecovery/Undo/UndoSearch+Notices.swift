@@ -1,5 +1,6 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDependencies
+internal import KeelsonOperations
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects
@@ -25,11 +26,12 @@ extension UndoSearch {
 
     let requests = writes.filter { write in
       write.request.map { selection.includes($0.revision) } == true && !write.isConsequence
-        && !isSelected(write) && !isLeftToControllers([write])
+        && !isSelected(write) && !isLeftToControllers([write]) && !selection.excepts(write)
     }
     let own = requests.filter { selection.includes($0.entry.author) }
+    let needsContents = selection.readsObjects || selection.operation != nil
     let unmatchable = own.filter {
-      selection.readsObjects && selection.includesPlace(of: $0.change)
+      needsContents && selection.includesPlace(of: $0.change)
         && $0.object.record.isEncrypted
     }
     add(unmatchable) { .omission(.unmatchable($0)) }
@@ -59,7 +61,8 @@ extension UndoSearch {
       selection.author != nil || selection.namespace == nil || !$0.type.isNamespaced
         || selection.includesPlace(of: $0.change)
     }
-    add(nearby.filter { !cameAndWent.contains($0.key) }, RecoveryNotice.unselectedObjects)
+    let related = nearby.filter { $0.isOfSelectedOperation && !cameAndWent.contains($0.key) }
+    add(related, RecoveryNotice.unselectedObjects)
     return notices
   }
 
@@ -86,7 +89,7 @@ extension UndoSearch {
     let origins = writes.compactMap { write -> Bytes? in
       guard case .earlierDeletion(let origin) = write.cause, write.kind == .deletion,
         selection.author == nil, selection.includes(write.entry.record.modRevision),
-        write.isOfSelectedObject, !isLeftToControllers([write])
+        write.isOfSelectedObject, write.isOfSelectedOperation, !isLeftToControllers([write])
       else { return nil }
       return origin
     }

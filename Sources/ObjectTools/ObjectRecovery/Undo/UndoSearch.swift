@@ -1,6 +1,7 @@
 package import KeelsonAPIMachinery
 internal import KeelsonDependencies
 internal import KeelsonDocuments
+internal import KeelsonOperations
 package import KeelsonPrimitives
 internal import KeelsonSerialization
 package import KeelsonStoredObjects
@@ -62,6 +63,19 @@ package struct UndoSearch {
     return Set(releases.filter { $0.name == selection.release }.map(\.namespace)).sorted()
   }
 
+  /// The exceptions that leave no write out. Their names may be misspelt.
+  package var unusedExceptions: [ObjectReference] {
+    selection.exceptions.filter { exception in
+      !writes.contains { write in
+        switch write.cause {
+        case .person(let request), .program(let request):
+          exception.isException(for: write) && matchesWithoutExceptions(write, request)
+        case .controller, .irreversible, .earlierDeletion: false
+        }
+      }
+    }
+  }
+
   /// Reads the versions of the apply sets that return.
   /// - Parameter root: the key prefix under which the objects are stored.
   package mutating func addVersions(from source: some RecordHistory, root: Bytes) async {
@@ -115,11 +129,18 @@ package struct UndoSearch {
   }
 
   func matches(_ write: AttributedWrite, _ request: AttributedWrite.Request) -> Bool {
-    guard selection.includes(request.revision), selection.includes(request.author) else {
-      return false
-    }
-    return write.isOfSelectedObject
-      || writes[request.index].isOfSelectedObject
+    matchesWithoutExceptions(write, request) && !selection.excepts(write)
+      && !selection.excepts(writes[request.index])
+  }
+
+  private func matchesWithoutExceptions(
+    _ write: AttributedWrite, _ request: AttributedWrite.Request
+  ) -> Bool {
+    let requested = writes[request.index]
+    guard selection.includes(request.revision), selection.includes(request.author),
+      requested.isOfSelectedOperation
+    else { return false }
+    return write.isOfSelectedObject || requested.isOfSelectedObject
   }
 
   private mutating func addTarget(

@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDependencies
 internal import KeelsonDocuments
+internal import KeelsonOperations
 package import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects

@@ -1,6 +1,7 @@
 package import KeelsonAPIMachinery
 internal import KeelsonDependencies
 internal import KeelsonDocuments
+internal import KeelsonOperations
 package import KeelsonPrimitives
 internal import KeelsonSerialization
 package import KeelsonStoredObjects

@@ -1,6 +1,7 @@
 package import KeelsonAPIMachinery
 internal import KeelsonDependencies
 internal import KeelsonDocuments
+package import KeelsonOperations
 package import KeelsonPrimitives
 package import KeelsonStoredObjects
 
@@ -15,6 +16,9 @@ package struct WriteSelection: Sendable {
   package var labels: LabelSelector?
   /// The name of a Helm release in `namespace`.
   package var release: ByteString?
+  package var operation: OperationID?
+  /// The objects that stay as they are. Without a namespace, a reference means all of that name.
+  package var exceptions: [ObjectReference] = []
 
   package init() {}
 
@@ -31,8 +35,17 @@ package struct WriteSelection: Sendable {
     objects?.contains { !$0.name.isEmpty && $0.key == key } == true
   }
 
-  /// Whether the user has named the object of a write or its author, and so need not be guessed at.
-  func singlesOut(_ key: Bytes) -> Bool { author != nil || names(key) }
+  /// Whether the user has named a write's object, author or operation, and so need not be guessed at.
+  func singlesOut(_ key: Bytes) -> Bool { author != nil || operation != nil || names(key) }
+
+  func includesOrigin(of write: PastWrite, at revision: Revision, by author: ChangeAuthor?) -> Bool
+  {
+    operation?.includes(revision, from: WriteOrigin(of: write, by: author)) ?? true
+  }
+
+  func excepts(_ write: AttributedWrite) -> Bool {
+    exceptions.contains { $0.isException(for: write) }
+  }
 
   /// Whether the object matches before the write or after it.
   func includesObject(of write: PastWrite) -> Bool {
@@ -69,6 +82,15 @@ package struct WriteSelection: Sendable {
     if type.isA(.namespaces) { return object.string("metadata", "name") }
     let ofClaim = type.isVolume ? object[path: "spec", "claimRef", "namespace"]?.string : nil
     return ofClaim ?? HelmRelease(of: object)?.namespace
+  }
+}
+
+extension ObjectReference {
+  func isException(for write: AttributedWrite) -> Bool {
+    guard type.qualifiedName == write.type.qualifiedName,
+      let identity = type.identity(ofKey: write.key)
+    else { return false }
+    return identity.name == name && identity.namespace == namespace ?? identity.namespace
   }
 }
 

@@ -1,18 +1,25 @@
 internal import ArgumentParser
+internal import Glibc
 internal import KeelsonAPIMachinery
 internal import KeelsonObjectSources
+internal import KeelsonOperations
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
+internal import KeelsonSourceClients
 internal import KeelsonStoredObjects
 
 struct KubeUndo: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "undo",
-    abstract: "Reverses what people and their tools did in a period.",
+    abstract: "Reverses what people and their tools did: one operation, or a period.",
     usage: """
       \(Invocation.kube) undo [options] --since <time> [<kind>[,<kind>] | <kind>/<name> ...]
+      \(Invocation.kube) undo [options] [<operation>]
       """,
     discussion: """
+      An operation is named by its ID from history. Without one and without a period, the command \
+      lists the last operations on a terminal, and asks which one you mean.
+
       The flags select writes, in all namespaces unless you give one. Deleted objects come back \
       with their UIDs, changed fields change back, and created objects are deleted. What Kubernetes \
       has deleted with an object returns with it, and a deletion that is still under way is cancelled.
@@ -30,6 +37,7 @@ struct KubeUndo: AsyncParsableCommand {
       With the etcd API, --backup-target or --snapshot names other backups.
       """,
     examples: [
+      "\(Invocation.kube) undo 1204-1236.9f3a1c --except configmap/prices",
       "\(Invocation.kube) undo --since 15m --author ann",
       "\(Invocation.kube) undo --since 10:02 --release web -n shop",
       "\(Invocation.kube) undo --since 3h --until 2h networkpolicies",
@@ -68,6 +76,9 @@ struct KubeUndo: AsyncParsableCommand {
     valueName: "name", help: "Only the objects of this Helm release, and Helm's records of it.")
   var release: String?
 
+  @Option(valueName: "kind/name", help: "Leave this object as it is; may be repeated.")
+  var except: [String] = []
+
   @Flag(help: "Begin with the members' backups, even if the store's history suffices.")
   var fromBackups = false
 
@@ -90,13 +101,17 @@ struct KubeUndo: AsyncParsableCommand {
   @Flag(name: [.customShort("y"), .long], help: "Do not ask.")
   var yes = false
 
-  @Argument(help: "Only these kinds, or these objects.", completion: KubeQuery.kindCompletion)
+  @Argument(
+    help: "The ID of an operation. Further words select only these kinds, or these objects.",
+    completion: KubeQuery.kindCompletion)
   var words: [String] = []
 
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
     try checkFlags()
+    let operation = try await operation()
+
     var undo = UndoRequest()
     undo.until =
       try until.map { try PastMoment(at: $0, flag: "--until") }
@@ -104,11 +119,16 @@ struct KubeUndo: AsyncParsableCommand {
     undo.author = try author.map(KubeHistory.userName)
     undo.namespace = allNamespaces ? nil : namespace.map(ByteString.init)
     undo.release = release.map(ByteString.init)
+    undo.exceptions = except.map(ByteString.init)
 
     var request = RecoveryRequest()
+    request.moment = try since.map(PastMoment.init(since:)) ?? source.moment()
+    if let operation {
+      undo.operation = operation
+      undo.until = .revision(operation.revisions.upperBound)
+      request.moment = .revision(Revision(operation.revisions.lowerBound.rawValue - 1))
+    }
     request.undo = undo
-    request.moment =
-      try since.map(PastMoment.init(since:)) ?? source.moment()
     request.labelSelector = selector.map(ByteString.init)
     request.overwrites = overwrite
     allowances.add(to: &request)
@@ -121,6 +141,39 @@ struct KubeUndo: AsyncParsableCommand {
     try await run.run(request, selecting: selecting)
   }
 
+  /// The first argument, if it is meant as an ID. No kind starts with a digit.
+  private var operationWord: String? {
+    words.first.flatMap { $0.first?.isNumber == true ? $0 : nil }
+  }
+
+  private var hasStart: Bool {
+    since != nil || source.state.at != nil || source.state.revision != nil
+  }
+
+  /// Returns nil if the flags select a period.
+  private func operation() async throws -> OperationID? {
+    if let word = operationWord {
+      guard let id = OperationID(word) else {
+        throw Failure.badArguments(
+          "\"\(word)\" is not the ID of an operation, such as 1204-1236.9f3a1c; history lists them")
+      }
+      return id
+    }
+    if hasStart || source.snapshot != nil { return nil }
+
+    let readsOthers = source.archive.target != nil || source.archive.timeline != nil || fromBackups
+    let hasOtherFlags = readsOthers || until != nil || untilRevision != nil || !words.isEmpty
+    guard isatty(STDIN_FILENO) == 1, !hasOtherFlags else {
+      throw Failure.badArguments(
+        "undo command needs the start of a period, such as --since 15m, or the ID of an operation")
+    }
+    var selection = HistoryQuery()
+    selection.author = try author.map(KubeHistory.userName)
+    selection.namespace = namespace.map(ByteString.init)
+    let filter = try ChangeFilter(selector: selector, release: release, in: namespace)
+    return try await OperationChoice.ask(among: selection, filter, in: source.open(global))
+  }
+
   private func checkFlags() throws(Failure) {
     let alternatives = [
       (since != nil && source.state.at != nil, "--since and --at"),
@@ -128,14 +181,15 @@ struct KubeUndo: AsyncParsableCommand {
       (until != nil && untilRevision != nil, "--until and --until-revision"),
       (source.snapshot != nil && source.archive.target != nil, "--snapshot and --backup-target"),
       (namespace != nil && allNamespaces, "--namespace and --all-namespaces"),
+      (
+        operationWord != nil && (hasStart || until != nil || untilRevision != nil),
+        "an ID and a period"
+      ),
     ]
     if let (_, flags) = alternatives.first(where: \.0) {
       throw .badArguments("\(flags) exclude each other")
     }
 
-    if since == nil, source.state.at == nil, source.state.revision == nil, source.snapshot == nil {
-      throw .badArguments("undo command needs the start of a period, such as --since 15m")
-    }
     if source.snapshot != nil, since != nil || until != nil {
       throw .badArguments("a snapshot has no times: use --revision and --until-revision")
     }
@@ -151,6 +205,7 @@ struct KubeUndo: AsyncParsableCommand {
     -> RecoveryRequest
   {
     var request = request
+    let words = Array(words.dropFirst(operationWord == nil ? 0 : 1))
     guard !words.isEmpty else {
       request.objects = [(UndoRequest.allResources, nil, nil)]
       return request

@@ -60,7 +60,7 @@ package struct ManifestSync: Sendable {
 
   private static let parent = ApplySet.ofFolder.parent
   private static let user = UserInfo.administrator("system:keelson:manifests")
-  private static let author = ChangeAuthor(user: user.name, manager: AtomicRequest.fieldManager)
+  private static let author = ChangeAuthor(user: user.name, manager: AtomicRequest.toolName)
   private static let pollInterval = Duration.seconds(1)
   /// Members do not notice a change at the same moment.
   private static let pollsToAgree = 4

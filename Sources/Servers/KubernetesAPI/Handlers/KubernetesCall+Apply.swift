@@ -24,7 +24,7 @@ extension KubernetesCall {
     }
     let parsed = try AtomicRequest(query.all)
     let author = ChangeAuthor(
-      user: requester.name, impersonator: impersonator, manager: AtomicRequest.fieldManager)
+      user: requester.name, impersonator: impersonator, manager: AtomicRequest.toolName)
     let apply = ServerApply(
       store: MemberObjectStore(context, author: author), user: requester,
       audit: objectAudit(isDryRun: parsed.options.isDryRun), check: check, authorizer: authorizer)

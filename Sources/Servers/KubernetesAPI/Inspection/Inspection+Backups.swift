@@ -95,7 +95,7 @@ extension Inspection {
     let wanted = counts ? KubernetesLimits.inspectedChanges : KubernetesLimits.inspectionItems
     let limit = counts ? KubernetesLimits.inspectedChanges : KubernetesLimits.timelineChanges
     var found = try entries(in: archive, catalog, wanted: wanted, fromSegmentMax: limit)
-    if counts {
+    if counts || hasTraits {
       try reclassify(&found.entries, in: archive, catalog)
     }
 

@@ -8,6 +8,7 @@ internal import KeelsonMVCC
 internal import KeelsonManifests
 internal import KeelsonMember
 internal import KeelsonObjectPrinting
+internal import KeelsonOperations
 internal import KeelsonPrimitives
 internal import KeelsonRequests
 internal import KeelsonSerialization
@@ -83,6 +84,9 @@ extension Inspection {
     query["controllers"].flatMap { ControllerWork(rawValue: String($0)) }
   }
 
+  /// Whether changes have what a client needs to group them into operations.
+  var hasTraits: Bool { query.flag("traits") == true }
+
   var emptyPage: TimelinePage {
     let limit = isComplete ? KubernetesLimits.inspectedChanges : KubernetesLimits.inspectionItems
     return TimelinePage(controllers: controllerWork, listedMax: limit)
@@ -134,7 +138,7 @@ extension Inspection {
     throws(APIError) -> TimelineEntry?
   {
     let showsAll = query.flag("all") == true
-    let classifies = controllerWork != nil
+    let classifies = controllerWork != nil || hasTraits
     let author = ChangeAuthor(stamp["author"])
     var changes: [TimelineEntry.Change] = []
     for event in events {
@@ -174,6 +178,9 @@ extension Inspection {
       change.type, change.identity, version: record.isTombstone ? 0 : record.version,
       from: event.previous.flatMap(object), to: object(record), by: author)
     change.classify(as: write)
+    if hasTraits {
+      change.traits = WriteTraits(of: write, at: record.key, by: author, table)
+    }
   }
 
   private func action(_ event: WatchEvent, _ type: ResourceType) -> Value {

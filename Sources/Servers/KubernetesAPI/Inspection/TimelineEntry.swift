@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDependencies
 internal import KeelsonDocuments
+internal import KeelsonOperations
 internal import KeelsonPrimitives
 
 /// What the timeline does with the work of controllers: the values of the parameter `controllers`.
@@ -20,6 +21,7 @@ struct TimelineEntry {
     let action: Value
     private(set) var isControllerWork = false
     private(set) var isDeletion = false
+    var traits: WriteTraits?
 
     var key: Bytes { type.key(namespace: identity.namespace, name: identity.name) }
 
@@ -76,5 +78,6 @@ struct TimelinePage {
     return Inspection.reference(change.type, change.identity).with("action", action)
       .with("revision", .integer(change.revision.rawValue))
       .with("byController", change.isControllerWork ? true : nil)
+      .with("traits", change.traits?.value)
   }
 }

@@ -115,7 +115,7 @@ class Basics(EtcdCase):
             history = run(KEELSONCTL, "kube", "history", "cm/late", "-o", "table", where)
             self.assertRegex(history.stdout, r"created +<unknown> +\d+ +<unknown>\n.*deleted +<unknown> +0 +<unknown>\n")
             self.assertIn("the mirror did not see its source from", history.stderr)
-        self.assertRegex(must_run(KEELSONCTL, self.copy, "kube", "history", "--since=1h"), r"\n<unknown> +\d+ +deleted.*late +<unknown>")
+        self.assertRegex(must_run(KEELSONCTL, self.copy, "kube", "history", "--since=1h"), r"\n\S+ +<unknown> .*deleted.*late +<unknown>")
         self.assertIn("1 object would be", self.control("kube", "recover", "cm/late", self.target, "--dry-run"))
         self.refused(f"--endpoints {self.source_url} .*--backup-target", KEELSONCTL, self.copy, "kube", "recover", "cm/late", "--yes")
 

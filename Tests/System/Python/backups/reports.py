@@ -166,7 +166,7 @@ class Reports(Case):
         self.control("backup", "create", target)
 
         for source in (target, f"--kubeconfig={self.member.kubeconfig}"):
-            listed = run(PROGRAMS / "keelsonctl", "kube", "history", "--since=1h", source)
+            listed = run(PROGRAMS / "keelsonctl", "kube", "history", "--since=1h", "-o", "table", source)
             self.assertRegex(listed.stdout, r"\n\d{4}-\S+Z +\d+ +deleted +default +configmaps/prices")
             # The period begins before the first backup.
             self.assertRegex(listed.stderr, r"Warning: .* the revisions 2 to \d+")

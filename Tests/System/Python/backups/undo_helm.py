@@ -128,6 +128,19 @@ class Accidents(MirrorCase):
         self.now, self.history = now, []
         self.start_cluster(PROGRAMS / "keelson")
         self.check_accidents()
+        self.check_operation()
+
+    def check_operation(self):
+        before = self.state()
+        self.uninstall()
+        listed = must_run(KEELSONCTL, self.source, "kube", "history", "--release=web", "-o", "json")
+        operations = json.loads(listed)["items"]
+        self.assertRegex(operations[0]["summary"], r"^helm install web: \d+ objects created$")
+        self.assertEqual(operations[-1]["summary"], operations[0]["summary"].replace("install", "uninstall").replace("created", "deleted"))
+        self.assertIn("pods", {change["resource"] for change in operations[-1]["consequences"]})
+
+        must_run(KEELSONCTL, self.source, "kube", "undo", operations[-1]["id"], "--yes")
+        self.assertEqual(self.state(), before)
 
     def test_on_a_mirrored_etcd(self):
         self.now, self.history = self.archived, [self.target]

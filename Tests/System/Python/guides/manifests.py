@@ -42,8 +42,10 @@ class SeeHistoryAndUndo(guide.Guide):
         "patch configmap": "created=$(revision)",
         "recover configmap/prices -n shop --yes": "archived\nkeelsonctl compaction $(revision)",
     }
-    varying = [r"(?<=Z) +\d+", r"\d+ changes"]
-    values = {"--revision 211": "--revision $created"}
+    varying = [r"^[\d-]+\.[0-9a-f]{6}", r"\d+ changes"]
+    values = {
+        "--revision 211": "--revision $created",
+        "220.6b1f0e": "$(kubectl keelson history --author ann | awk '/deleted/ { print $1 }')"}
 
 
 class ApplySets(guide.Guide):

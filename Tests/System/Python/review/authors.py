@@ -119,7 +119,7 @@ class Model(Case):
         until(is_done, f"step {value}: {kind}", interval=0)
         client.call("POST", LEASES, named(f"lease-{value}"))
         if kind == "batch":
-            author["manager"] = "kubectl-client-side-apply"
+            author["manager"] = "keelson"
         if "etcd" in kind:
             author = {"user": "root", "manager": "etcd-api"}
         for name in names if kind == "batch" else names[:1]:
@@ -158,7 +158,7 @@ class Model(Case):
 class Commands(Case):
     def history(self, *words):
         """Returns the change, and the columns from the object or the size on, of each row."""
-        rows = [re.split(r" {3,}", line) for line in self.cluster.ctl("kube", "history", *words).splitlines()[1:]]
+        rows = [re.split(r" {3,}", line) for line in self.cluster.ctl("kube", "history", "-o", "table", *words).splitlines()[1:]]
         return [(row[2], *row[4:]) for row in rows]
 
     def test_exemptions(self):
@@ -218,7 +218,7 @@ class Commands(Case):
 
         keys = flags[-1]
         for source in [admin, keys]:
-            self.assertEqual([row[-1] for row in self.history("secret/db", "-o", "table", source)], authors)
+            self.assertEqual([row[-1] for row in self.history("secret/db", source)], authors)
             self.assertEqual(self.history("--user", "ann", source), changes)
             self.assertEqual(self.history("secrets", "--since", "1h", "-n", "default", source), changes)
             self.assertIn(f"note: {authors[2]} deleted secret/db\n", cluster.ctl("kube", "recover", "secret/db", "--dry-run", source))
@@ -227,10 +227,10 @@ class Commands(Case):
             self.assertEqual(self.history("secrets", "--since", period, "-n", "default", admin), changes)
         self.assertEqual(cluster.attempt("kube", "history", "--since", "1d1", admin).returncode, 128)
         self.assertIn("--author bob", cluster.attempt("kube", "history", "secret/db", "--user", "bob", admin).stderr)
-        self.assertEqual(len(self.history("secret/db", "-o", "table", "--author", ADMIN, admin)), 1)
+        self.assertEqual(len(self.history("secret/db", "--author", ADMIN, admin)), 1)
 
         archive_and_compact([cluster])
-        self.assertEqual([row[-1] for row in self.history("secret/db", "-o", "table", admin)], authors)
+        self.assertEqual([row[-1] for row in self.history("secret/db", admin)], authors)
         self.assertEqual(self.history("--user", "ann", admin), [])
         self.assertEqual(self.history("--user", "ann", "--from-backups", admin), changes)
         self.assertEqual(self.history("--user", "ann", "--since", "1h", admin), changes)

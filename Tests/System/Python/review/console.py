@@ -48,27 +48,31 @@ class Console(BrowserCase):
         cluster = self.cluster = Cluster(self, *flags, users={"ann": [], "eve": []})
         cluster.ctl("apply", "-f", EXAMPLES, "--applyset=shop", f"--kubeconfig={cluster.kubeconfig}")
         cluster.grant("ann", rule("get list", "configmaps"), namespace="shop", name="support")
-        cluster.create(core("secrets", "shop"), named("payments", stringData={"password": VALUE}))
+        cluster.create(core("secrets?fieldManager=terraform", "shop"), named("payments", stringData={"password": VALUE}))
         owner = {
             "apiVersion": "v1",
             "kind": "ConfigMap",
             "name": "storefront",
             "uid": cluster.get(core("configmaps/storefront", "shop"))["metadata"]["uid"],
         }
-        cluster.must("PATCH", core("secrets/payments", "shop"), {"metadata": {"ownerReferences": [owner]}})
-        cluster.create(core("configmaps", "shop"), named("banner", data={"text": "Winter sale"}))
-        cluster.must("DELETE", core("configmaps/banner", "shop"))
+        cluster.must("PATCH", core("secrets/payments?fieldManager=terraform", "shop"), {"metadata": {"ownerReferences": [owner]}})
+        cluster.create(core("configmaps?fieldManager=kubectl-create", "shop"), named("banner", data={"text": "Winter sale"}))
+        self.delete_banner()
+
+    def delete_banner(self):
+        self.assertEqual(self.cluster.call("DELETE", core("configmaps/banner", "shop"), None, {"User-Agent": "kubectl/v1"})[0], 200)
 
     def changes(self):
         page = self.page
         page.go("#/changes?namespace=shop")
-        page.wait_for("Apply set shop version 1")
-        self.cluster.must("PATCH", core("configmaps/storefront", "shop"), {"data": {"currency": "CHF"}})
+        page.wait_for("apply set shop, version 1")
+        self.cluster.must("PATCH", core("configmaps/storefront?fieldManager=kubectl-edit", "shop"), {"data": {"currency": "CHF"}})
         page.click("summary", "modifiedConfigMap shop/storefront")
         self.check("changes", "-  currency: EUR", "+  currency: CHF")
         page.click("summary", "deletedConfigMap shop/banner")
-        page.click("summary", "createdSecret shop/payments")
-        page.click("summary", "Apply set")
+        page.click("summary", "created secrets/payments")
+        page.click("details details summary", "createdSecret shop/payments")
+        page.click("summary", "apply set")
         page.click("details details summary", "Deployment shop/storefront")
         self.check("deleted", "keelsonctl kube recover configmaps/banner -n shop --kubeconfig=", "password: '***", "+  replicas: 2")
         page.go("#/changes?namespace=nowhere")
@@ -89,7 +93,7 @@ class Console(BrowserCase):
         rules = [rule("get list", "pods services", names="a b c"), rule("create get list patch update watch", "secrets")]
         self.cluster.create(rbac("roles", "shop"), named("operator", rules=rules))
         rules[1]["verbs"].append("delete")
-        self.cluster.must("PATCH", rbac("roles/operator", "shop"), {"rules": rules})
+        self.cluster.must("PATCH", rbac("roles/operator?fieldManager=kubectl-edit", "shop"), {"rules": rules})
         self.page.go("#/changes?namespace=shop")
         self.page.click("summary", "modifiedRole shop/operator")
         self.assertNotIn("- services", self.check("context", "rules:", "- apiGroups:", "- secrets", "+  - delete"))
@@ -122,8 +126,8 @@ class Console(BrowserCase):
         self.assertIn("+  rate: nine", cluster.ctl(*shlex.split(self.offered("rollback"))[1:], "--dry-run"))
 
         page.go("#/changes?namespace=default")
-        text = self.check("rollback", "billing version 3 (back to version 1)", "The history begins here")
-        self.assertEqual(text.count("Apply set billing"), 3)
+        text = self.check("rollback", "billing, version 3, back to 1", "The history begins here")
+        self.assertEqual(text.count("apply set billing"), 3)
         self.assertNotIn("kube-root-ca.crt", text)
         page.click("a", "Show them")
         page.wait_for("kube-root-ca.crt")
@@ -174,9 +178,10 @@ class Console(BrowserCase):
         self.check("markup", f"ClusterRole {MARKUP}", f"a={MARKUP}", "a: '<img")
         self.cluster.ctl("del", f"/registry/clusterroles/{MARKUP}")
         self.page.type("1")
-        self.page.click("summary", "deletedClusterRole")
+        self.page.click("summary", "deleted clusterroles")
+        self.page.click("details details summary", "deletedClusterRole")
         self.check("quoted", "kube recover")
-        self.cluster.ctl(*shlex.split(self.page.run("return document.querySelector('.command code').textContent"))[1:], "--yes")
+        self.cluster.ctl(*shlex.split(self.offered("recover"))[1:], "--yes")
         self.assertIn("labels", self.cluster.ctl("get", f"/registry/clusterroles/{MARKUP}"))
 
     def restricted(self):
@@ -202,7 +207,7 @@ class Console(BrowserCase):
             ("keys", "Keys need the etcd API"),
         ]:
             page.go(f"#/{route}")
-            self.assertNotRegex(page.wait_for(expected), "payments|Apply set |deployer|database", route)
+            self.assertNotRegex(page.wait_for(expected), "payments|apply set |deployer|database", route)
 
         self.cluster.grant("ann", rule("list", "clusterroles clusterrolebindings", "rbac.authorization.k8s.io"))
         page.go("#/access/findings")
@@ -281,7 +286,7 @@ class Console(BrowserCase):
         for number in range(3):
             write(f"derived-{number}", **{"User-Agent": "kube-controller-manager/v1"})
         end = next_second()
-        write("later")
+        write("later", **{"User-Agent": "k9s/v1"})
 
         page.open(start_console(self, cluster.kubeconfig)[1])
         page.wait_for("kubernetes-admin")
@@ -298,17 +303,19 @@ class Console(BrowserCase):
         self.assertEqual(self.undone(), ["--revision", str(first - 1), "--until-revision", str(last), "-n", "shop"])
 
         page.go("#/changes?namespace=shop&controllers=true")
-        page.click("summary", "derived-0")
+        page.click("summary", "configmaps/derived-0")
+        page.click("details details summary", "derived-0")
         self.assertNotIn("To undo", page.wait_for("name: derived-0"))
-        page.click("summary", "shop/last")
-        self.assertEqual(self.undone(), ["--revision", str(last - 1), "--until-revision", str(last), "-n", "shop"])
+        page.click("summary", "configmaps/first, configmaps/last")
+        self.assertRegex(" ".join(self.undone()), rf"^{first}-{last}\.\w+ -n shop$")
+        self.assertIn("2 deleted", cluster.ctl(*shlex.split(self.offered("undo"))[1:], "--dry-run"))
         page.click("a", "Changes from here on")
         self.assertNotIn("banner", page.wait_for("shop/later", "in this list"))
 
         archive_and_compact([cluster])
         page.go(f"#/changes?resource=configmaps&since={rfc3339(start)}&user={quote(MARKUP)}")
         page.click("button", "from the backups")
-        self.check("undo", "shop/first")
+        self.check("undo", "configmaps/first")
         selection = ["configmaps", "--revision", str(first - 1), "--until-revision", str(last)]
         self.assertEqual(self.undone(), [*selection, f"--author={MARKUP}", "--from-backups"])
         must_run("sh", "-c", self.offered("undo") + " --yes", environment={"PATH": f"{PROGRAMS}:{os.environ['PATH']}"})
@@ -353,7 +360,7 @@ class Console(BrowserCase):
             must_run("sh", "-c", f"cd / && {line} --yes", environment=shell)
             newest = cluster.get("/apis/keelson.dev/v1/history?resource=configmaps&namespace=shop&name=banner")["items"][0]
             self.assertEqual(newest["author"]["user"], author)
-            cluster.must("DELETE", core("configmaps/banner", "shop"))
+            self.delete_banner()
 
     def test_views(self):
         self.page.open(start_console(self, self.cluster.kubeconfig)[1])
@@ -433,7 +440,9 @@ class Charts(BrowserCase):
         cluster.create("/apis/cert-manager.io/v1/clusterissuers", named("self-signed", spec={"selfSigned": {}}))
 
         page.open(start_console(self, cluster.kubeconfig)[1])
-        self.check("charts-changes", "Apply set podinfo", "Apply set cert-manager")
+        self.check("charts-changes", "apply set podinfo", "apply set cert-manager")
+        page.click("summary", "apply set ingress-nginx")
+        self.check("charts-operation", "To undo this operation", "Deployment ingress-nginx/ingress-nginx-controller")
         page.type("2")
         text = self.check("charts-kinds", "Deployment\n6", "CustomResourceDefinition\n6", "cert-manager.io\nClusterIssuer\n1")
         self.assertLess(text.index("Deployment\n6"), text.index("ClusterRole\n", text.index("Workloads")))

@@ -15,7 +15,7 @@ OWNED = {"ownerReferences": [{"apiVersion": "example.test/v1", "kind": "Fleet", 
 
 def history(*words):
     """Returns the change and the object of each row, and the notes."""
-    result = run(KEELSONCTL, "kube", "history", "--command-timeout=60s", *words)
+    result = run(KEELSONCTL, "kube", "history", "--command-timeout=60s", "-o", "table", *words)
     assert result.returncode == 0, result.stderr
     rows = [re.split(r" {3,}", line) for line in result.stdout.splitlines()[1:]]
     return [f"{row[2]} {row[4]}" for row in rows], result.stderr
@@ -91,7 +91,7 @@ class Sources(Case):
             self.assertEqual(notes, "Note: controllers made 6 of these 10 changes; --people leaves them out\n", source)
             self.assertEqual(history("secrets", *period, source)[1], "", source)
 
-        versions, _ = history("configmap/before", "-o", "table", period[-1], self.target)
+        versions, _ = history("configmap/before", period[-1], self.target)
         self.assertEqual([row.split()[0] for row in versions], ["created"])
         for words in [("--people", "configmap/before"), ("--since=1m", "--until=2m")]:
             self.assertEqual(self.cluster.attempt("kube", "history", *words).returncode, 128, words)

@@ -1,19 +1,31 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonDocuments
-internal import KeelsonPrimitives
-internal import KeelsonSerialization
+internal import KeelsonDependencies
+package import KeelsonDocuments
+package import KeelsonPrimitives
+package import KeelsonSerialization
 
 /// A release, by the marks that Helm leaves on its objects in any namespace, and on its own records.
 ///
 /// Source: `pkg/action/validate.go` and `pkg/storage/driver` of Helm 3 and 4.
-struct HelmRelease: Hashable {
+package struct HelmRelease: Hashable, Sendable {
   private static let recordPrefix = "sh.helm.release.v1."
 
-  let name: ByteString
-  let namespace: ByteString
+  package let name: ByteString
+  package let namespace: ByteString
+
+  init(name: ByteString, namespace: ByteString) {
+    self.name = name
+    self.namespace = namespace
+  }
+
+  init?(of write: PastWrite) {
+    guard let release = write.new.flatMap(Self.init(of:)) ?? write.old.flatMap(Self.init(of:))
+    else { return nil }
+    self = release
+  }
 
   /// Returns the release that an object is part of, or one of whose revisions it records.
-  init?(of object: Value) {
+  package init?(of object: Value) {
     let annotations = object[path: "metadata", "annotations"] ?? .emptyObject
     let home = object.string("metadata", "namespace")
     if let release = annotations["meta.helm.sh/release-name"]?.string {
@@ -40,13 +52,17 @@ struct HelmRelease: Hashable {
     namespace = home
   }
 
-  static func isRecord(_ record: StoredRecord) -> Bool {
-    ByteString(decoding: record.key).contains("/" + recordPrefix)
+  package static func isRecord(_ record: StoredRecord) -> Bool {
+    isRecord(key: ByteString(decoding: record.key))
   }
+
+  static func isRecord(key: ByteString) -> Bool { key.contains("/" + recordPrefix) }
 
   /// Whether `helm uninstall` has marked a record. Like a deletion timestamp, that starts its
   /// deletion, and Helm cannot upgrade the release from then on.
-  static func isUninstalling(_ record: StoredRecord) -> Bool {
-    isRecord(record) && record.object?.string("metadata", "labels", "status") == "uninstalling"
+  package static func isUninstalling(_ record: StoredRecord) -> Bool {
+    guard isRecord(record) else { return false }
+    return StoredValue(record.value).object?.string("metadata", "labels", "status")
+      == "uninstalling"
   }
 }
