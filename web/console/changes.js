@@ -156,7 +156,7 @@ function operationRow({ id, summary, changes, consequences, firstRevision, lastR
   const stamp = { revision: firstRevision === lastRevision ? lastRevision : `${firstRevision}–${lastRevision}`, time: moment, backups };
   stamp.author = author ?? (tool && { user: "unknown", manager: tool });
   const offer = () => id && [
-    undoCommand("To undo this operation:", [id, filter.resource], backups, filter),
+    undoCommand("To undo this operation:", [id], backups, {}),
     moment && element("p.links", link("changes", { ...filter, since: moment.replace(/\.\d+Z$/, "Z") }, "Changes from here on")),
   ];
   if (firstRevision === lastRevision && changes.length === 1 && !consequences.length) return change(changes[0], stamp, offer);

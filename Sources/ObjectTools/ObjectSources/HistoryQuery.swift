@@ -1,4 +1,5 @@
 package import KeelsonAPIMachinery
+package import KeelsonOperations
 package import KeelsonPrimitives
 package import KeelsonStoredObjects
 
@@ -21,6 +22,10 @@ package struct HistoryQuery {
   package var omitsControllers = false
 
   package init() {}
+
+  package var scope: OperationScope {
+    OperationScope(namespace: namespace, resource: type?.qualifiedName)
+  }
 
   package func matches(_ time: Duration?, _ author: ChangeAuthor?) -> Bool {
     if let since, time ?? .zero < since { return false }

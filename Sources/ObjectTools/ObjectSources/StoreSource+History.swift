@@ -34,8 +34,11 @@ extension StoreSource {
     var newest = Revision.zero
 
     func listedType(of key: Bytes) -> ResourceType? {
-      guard let type = table.type(ofKey: key), let identity = type.identity(ofKey: key),
-        query.namespace == nil || query.namespace == identity.namespace,
+      guard let type = table.type(ofKey: key), let identity = type.identity(ofKey: key) else {
+        return nil
+      }
+      let object = ObjectReference(type, namespace: identity.namespace, name: identity.name)
+      guard query.namespace == nil || query.namespace == object.authorizationScope,
         query.type != nil || !ObjectChange.isRoutine(type),
         !key.starts(with: CollectorProbe.keyPrefix)
       else { return nil }

@@ -7,9 +7,12 @@ extension Operation {
   ///
   /// Cost: O(changes).
   /// - Parameter changes: oldest first.
+  /// - Parameter scope: what the changes were narrowed to. An ID selects no write outside it.
   /// - Returns: the operations in the order of their first writes.
-  package static func group(_ changes: some Sequence<StoreChange>) -> [Operation] {
-    var grouping = Grouping()
+  package static func group(_ changes: some Sequence<StoreChange>, in scope: OperationScope)
+    -> [Operation]
+  {
+    var grouping = Grouping(scope)
     for change in changes {
       grouping.add(change)
     }
@@ -31,9 +34,12 @@ private struct Grouping {
     let kind: PastWrite.Kind
   }
 
+  private let scope: OperationScope
   private(set) var operations: [Operation] = []
   private var runs: [WriteOrigin: Run] = [:]
   private var touches: [ByteString: Touch] = [:]
+
+  init(_ scope: OperationScope) { self.scope = scope }
 
   mutating func add(_ change: StoreChange) {
     let traits = change.traits ?? WriteTraits()
@@ -59,10 +65,12 @@ private struct Grouping {
       operations[run.index].changes.append(change)
     } else {
       run = Run(index: operations.count)
-      operations.append(Operation(changes: [change]))
+      operations.append(Operation(changes: [change], scope: scope))
     }
 
-    run.places.insert(change.place)
+    if !traits.keepsContent {
+      run.places.insert(change.place)
+    }
     run.helmStep = traits.helmStep ?? run.helmStep
     runs[origin] = run
     return run.index
@@ -77,11 +85,13 @@ private struct Grouping {
     if let step = run.helmStep {
       let startsCommand = traits.helmStep != nil && traits.helmStep != .end
       if startsCommand { return false }
-      if step != .end {
+      if step != .end, traits.showsHelm {
         return change.follows(last, within: OperationLimits.helmPauseSeconds) ?? true
       }
-    } else if ClientName.isInteractive(manager: traits.tool), run.places.contains(change.place) {
-      // One command of kubectl writes an object once.
+    } else if ClientName.isInteractive(manager: traits.tool), !traits.keepsContent,
+      run.places.contains(change.place)
+    {
+      // One command of kubectl changes an object once.
       return false
     }
 

@@ -11,6 +11,7 @@ package struct Operation: Sendable {
   /// The command's own writes, oldest first. It is never empty.
   package internal(set) var changes: [StoreChange]
   package internal(set) var consequences: [StoreChange] = []
+  let scope: OperationScope
 
   package var first: StoreChange { changes[0] }
   package var last: StoreChange { changes[changes.count - 1] }
@@ -21,7 +22,8 @@ package struct Operation: Sendable {
 
   /// Nil for the work of controllers, which an undo leaves to them.
   package var id: OperationID? {
-    first.isControllerWork || first.traits == nil ? nil : OperationID(revisions, first.origin)
+    if first.isControllerWork || first.traits == nil { return nil }
+    return OperationID(revisions, first.origin, in: scope)
   }
 
   /// The author, with the tool that the objects show if the store has recorded none.
@@ -43,7 +45,7 @@ package struct Operation: Sendable {
   /// Says what was done, as in "helm uninstall web: 31 objects deleted".
   package var summary: ByteString {
     guard let command else { return Self.describe(objects(among: changes), naming: true) }
-    let own = changes.filter { !HelmRelease.isRecord(key: $0.traits?.key ?? "") }
+    let own = changes.filter { $0.traits?.isHelmRecord != true }
     return "\(command): \(Self.describe(objects(among: own), naming: false))"
   }
 

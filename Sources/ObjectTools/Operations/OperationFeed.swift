@@ -2,7 +2,7 @@ package import KeelsonPrimitives
 
 /// Groups changes as they arrive, and returns each operation once its client has paused.
 ///
-/// A Helm command that goes on after a pause is returned again, with all its writes.
+/// An operation that gets further writes or consequences is returned again, with all of them.
 package struct OperationFeed {
   /// The revision through which changes have been added.
   package private(set) var newest: Revision
@@ -11,8 +11,10 @@ package struct OperationFeed {
   /// When the revisions after `settled` arrived. The leader's clock may differ from this one.
   private var arrivals: [(revision: Revision, time: Duration)] = []
   private var changes: [StoreChange] = []
+  private let scope: OperationScope
 
-  package init(after start: Revision) {
+  package init(after start: Revision, in scope: OperationScope) {
+    self.scope = scope
     newest = start
     settled = start
   }
@@ -34,6 +36,9 @@ package struct OperationFeed {
     let start = settled
     settled = end
     guard changes.last?.revision ?? .zero > start else { return [] }
-    return Operation.group(changes).filter { start < $0.last.revision && $0.last.revision <= end }
+    return Operation.group(changes, in: scope).filter { operation in
+      let last = max(operation.last.revision, operation.consequences.last?.revision ?? .zero)
+      return start < last && last <= end
+    }
   }
 }

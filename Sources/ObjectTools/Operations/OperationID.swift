@@ -1,6 +1,33 @@
+internal import KeelsonAPIMachinery
+package import KeelsonDependencies
+internal import KeelsonDocuments
 package import KeelsonPrimitives
+internal import KeelsonStoredObjects
 
-/// Names an operation, as in `1204-1236.9f3a1c`: its revisions, and a digest of them and its origin.
+/// The namespace and the resource to which a list of the history is narrowed.
+package struct OperationScope: Sendable {
+  let namespace: ByteString?
+  let resource: ByteString?
+
+  package init(namespace: ByteString? = nil, resource: ByteString? = nil) {
+    self.namespace = namespace
+    self.resource = resource
+  }
+
+  /// Returns the scopes whose lists have a write.
+  static func all(with write: PastWrite) -> [OperationScope] {
+    let metadata = (write.new ?? write.old)?["metadata"] ?? .emptyObject
+    let object = ObjectReference(
+      write.type, namespace: metadata["namespace"]?.string, name: metadata.string("name"))
+    let home = object.authorizationScope
+    return [nil, home].flatMap { namespace in
+      [nil, write.type.qualifiedName].map { OperationScope(namespace: namespace, resource: $0) }
+    }
+  }
+}
+
+/// Names an operation, as in `1204-1236.9f3a1c`: its revisions, and a digest of them, its origin
+/// and the scope of its list.
 ///
 /// Operations of one origin do not overlap, so that selects exactly its writes, and no store keeps a
 /// list of operations. With a mistyped revision, the digest almost surely matches no write.
@@ -10,9 +37,9 @@ package struct OperationID: Hashable, Sendable, CustomStringConvertible {
   package let revisions: ClosedRange<Revision>
   private let digest: UInt32
 
-  init(_ revisions: ClosedRange<Revision>, _ origin: WriteOrigin) {
+  init(_ revisions: ClosedRange<Revision>, _ origin: WriteOrigin, in scope: OperationScope) {
     self.revisions = revisions
-    digest = origin.digest(with: revisions)
+    digest = origin.digest(with: revisions, in: scope)
   }
 
   package init?(_ text: String) {
@@ -29,8 +56,13 @@ package struct OperationID: Hashable, Sendable, CustomStringConvertible {
     guard description == text else { return nil }
   }
 
-  package func includes(_ revision: Revision, from origin: @autoclosure () -> WriteOrigin) -> Bool {
-    revisions.contains(revision) && origin().digest(with: revisions) == digest
+  package func includes(_ write: PastWrite, at revision: Revision, by author: ChangeAuthor?) -> Bool
+  {
+    guard revisions.contains(revision) else { return false }
+    let origin = WriteOrigin(of: write, by: author)
+    return OperationScope.all(with: write).contains {
+      origin.digest(with: revisions, in: $0) == digest
+    }
   }
 
   package var description: String {

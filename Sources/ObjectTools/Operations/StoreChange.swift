@@ -74,9 +74,9 @@ package struct StoreChange: Sendable {
   var effect: ByteString { traits?.kind == .deletion ? "deleted" : action }
 
   var origin: WriteOrigin {
-    WriteOrigin(
-      author, tool: traits?.tool ?? author?.manager ?? "", release: traits?.release,
-      isControllerWork: isControllerWork)
+    var named = WriteTraits()
+    named.tool = author?.manager ?? ""
+    return WriteOrigin(author, traits ?? named, isControllerWork: isControllerWork)
   }
 
   var value: Value {

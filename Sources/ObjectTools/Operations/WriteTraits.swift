@@ -27,7 +27,11 @@ package struct WriteTraits: Sendable {
   var isControlPlane = false
   var tool: ByteString = ""
   package internal(set) var release: HelmRelease?
+  /// Whether the object is Helm's record of that release.
+  var isHelmRecord = false
   var helmStep: HelmStep?
+  /// Whether only the status or `managedFields` has changed.
+  var keepsContent = false
   /// The object's key in the store.
   var key: ByteString = ""
   /// The keys of its owners, and of the Service, claim or account that it goes with.
@@ -39,14 +43,22 @@ package struct WriteTraits: Sendable {
 
   init() {}
 
-  package init(of write: PastWrite, at key: Bytes, by author: ChangeAuthor?, _ table: ResourceTable)
-  {
-    self.key = ByteString(decoding: key)
+  /// Has only what decides the origin of a write.
+  init(originOf write: PastWrite, by author: ChangeAuthor?) {
     kind = write.kind
-    isControlPlane = write.writer == .controller
     tool = write.tool(by: author)
     release = HelmRelease(of: write)
-    helmStep = HelmRelease.isRecord(key: self.key) ? Self.step(of: write) : nil
+    let name = (write.new ?? write.old)?.string("metadata", "name") ?? ""
+    isHelmRecord = release != nil && HelmRelease.isRecord(key: "/" + name)
+  }
+
+  package init(of write: PastWrite, at key: Bytes, by author: ChangeAuthor?, _ table: ResourceTable)
+  {
+    self.init(originOf: write, by: author)
+    self.key = ByteString(decoding: key)
+    isControlPlane = write.writer == .controller
+    helmStep = isHelmRecord ? Self.step(of: write) : nil
+    keepsContent = write.changesOnlyStatus
 
     for case let state? in [write.old, write.new] {
       let own = state[path: "metadata", "labels"] ?? .emptyObject
@@ -73,6 +85,8 @@ package struct WriteTraits: Sendable {
       HelmRelease(name: $0.string("name"), namespace: $0.string("namespace"))
     }
     helmStep = HelmStep(rawValue: value.string("helmStep"))
+    isHelmRecord = value["helmRecord"] == true
+    keepsContent = value["keepsContent"] == true
     key = value.string("key")
     owners = value.list("owners").compactMap(\.string)
     containers = value.list("containers").compactMap(\.string)
@@ -89,8 +103,16 @@ package struct WriteTraits: Sendable {
     ])
     .with("kind", Self.kindNames[kind].map(Value.string))
     .with("byControlPlane", isControlPlane ? true : nil)
+    .with("keepsContent", keepsContent ? true : nil)
     .with("release", named)
+    .with("helmRecord", isHelmRecord ? true : nil)
     .with("helmStep", helmStep.map { .string($0.rawValue) })
+  }
+
+  /// Whether the write itself shows that Helm has made it, under any of its names.
+  var showsHelm: Bool {
+    if tool.isEmpty { return isHelmRecord }
+    return release != nil && !ClientName.isInteractive(manager: tool) && !tool.hasPrefix("keelson")
   }
 
   package func matches(_ selector: LabelSelector) -> Bool {

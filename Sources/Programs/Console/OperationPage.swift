@@ -7,6 +7,7 @@ internal import KeelsonRequests
 struct OperationPage {
   /// Newest first.
   private var pages: [Value]
+  private let scope: OperationScope
 
   /// Reads until it has as many changes as the parameter `changes` asks for, and on to a boundary
   /// between pages that no operation crosses. The other parameters are those of the history API.
@@ -16,15 +17,16 @@ struct OperationPage {
     let wanted = query["changes"].flatMap { Int($0) } ?? 1
     let filter = query.all.map { (String($0.name), String($0.value)) }
       .filter { $0.0 != "before" && $0.0 != "changes" }
+    let scope = OperationScope(namespace: query["namespace"], resource: query["resource"])
 
-    var kept = OperationPage(pages: [])
+    var kept = OperationPage(pages: [], scope: scope)
     var before = query["before"].map { String($0) } ?? ""
     while kept.pages.count < ConsoleLimits.historyPages {
       let response = try await history(
         filter + [("before", before), ("complete", "true"), ("traits", "true")])
       guard response.status == 200 else { return response }
 
-      let longer = OperationPage(pages: kept.pages + [response.body])
+      let longer = OperationPage(pages: kept.pages + [response.body], scope: scope)
       if let boundary = Int64(before), !kept.pages.isEmpty, kept.changes.count >= wanted,
         !longer.hasOperation(across: Revision(boundary))
       {
@@ -45,7 +47,7 @@ struct OperationPage {
   }
 
   private func hasOperation(across boundary: Revision) -> Bool {
-    Operation.group(changes).contains {
+    Operation.group(changes, in: scope).contains {
       $0.first.revision < boundary && boundary <= $0.last.revision
     }
   }
@@ -57,7 +59,7 @@ struct OperationPage {
     }
     let leftOut = pages.reduce(0) { $0 + $1.number("controllerChanges") }
     return (pages.last ?? .emptyObject)
-      .with("items", .array(Operation.group(changes).reversed().map(\.value)))
+      .with("items", .array(Operation.group(changes, in: scope).reversed().map(\.value)))
       .with("revision", pages.first?["revision"])
       .with("controllerChanges", .integer(leftOut))
       .with("gap", pages.compactMap { $0["gap"] }.first)

@@ -61,8 +61,7 @@ extension UndoSearch {
       selection.author != nil || selection.namespace == nil || !$0.type.isNamespaced
         || selection.includesPlace(of: $0.change)
     }
-    let related = nearby.filter { $0.isOfSelectedOperation && !cameAndWent.contains($0.key) }
-    add(related, RecoveryNotice.unselectedObjects)
+    add(nearby.filter { !cameAndWent.contains($0.key) }, RecoveryNotice.unselectedObjects)
     return notices
   }
 

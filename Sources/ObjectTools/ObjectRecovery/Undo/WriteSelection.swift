@@ -40,7 +40,7 @@ package struct WriteSelection: Sendable {
 
   func includesOrigin(of write: PastWrite, at revision: Revision, by author: ChangeAuthor?) -> Bool
   {
-    operation?.includes(revision, from: WriteOrigin(of: write, by: author)) ?? true
+    operation?.includes(write, at: revision, by: author) ?? true
   }
 
   func excepts(_ write: AttributedWrite) -> Bool {

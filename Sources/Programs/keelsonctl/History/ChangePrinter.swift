@@ -20,6 +20,7 @@ struct ChangePrinter {
   ]
 
   let filter: ChangeFilter
+  var scope = OperationScope()
   var unseen: [UnseenPeriod] = []
   private let style: Style
   private var table: TableText
@@ -44,7 +45,7 @@ struct ChangePrinter {
       shown.time = unseen.hideTime(of: change.revision) ? nil : change.time
       return shown
     }
-    let selected = (operations ?? Operation.group(changes)).filter(filter.matches)
+    let selected = (operations ?? Operation.group(changes, in: scope)).filter(filter.matches)
 
     switch style {
     case .rows:

@@ -37,6 +37,7 @@ extension KubeHistory {
 
     let source = try await Plugin.$flags.withValue(flags) { try await open(global, for: given) }
     try await narrow(&selection, in: source)
+    printer.scope = selection.scope
     printer.unseen = try await (source as? StoreSource)?.unseenPeriods() ?? []
     let list = try await ChangeList(selection, in: source)
     try filter.check(list.changes)
@@ -110,7 +111,7 @@ extension KubeHistory {
     var query = selection
     query.since = nil
     query.usesBackups = false
-    var feed = OperationFeed(after: start)
+    var feed = OperationFeed(after: start, in: query.scope)
     while true {
       try await Task.sleep(for: .seconds(1))
       query.after = feed.newest

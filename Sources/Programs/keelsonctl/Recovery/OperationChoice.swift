@@ -16,7 +16,9 @@ enum OperationChoice {
     query.omitsControllers = true
     let list = try await ChangeList(query, in: source)
     try filter.check(list.changes)
-    let undoable = Operation.group(list.changes).filter { $0.id != nil && filter.matches($0) }
+    let undoable = Operation.group(list.changes, in: query.scope).filter {
+      $0.id != nil && filter.matches($0)
+    }
     let operations = Array(undoable.suffix(listedMax))
     if operations.isEmpty {
       throw Failure(

@@ -147,10 +147,7 @@ extension Inspection {
         let type = table.type(ofKey: key),
         self.type.map({ $0.storagePath == type.storagePath })
           ?? (showsAll || !ObjectChange.isRoutine(type)),
-        let identity = type.identity(ofKey: key),
-        namespace == nil || identity.namespace == namespace,
-        try mayRead(type, in: identity.namespace),
-        firstRevision(above: event.revision.main, of: type, in: identity.namespace) == nil
+        let identity = type.identity(ofKey: key), try shows(type, identity, at: event.revision.main)
       else { continue }
 
       // A change of status with an author is no routine one: it can be the approval of a
@@ -169,6 +166,23 @@ extension Inspection {
     if changes.isEmpty { return nil }
     return TimelineEntry(
       stamp: stamp.with("applySet", try applied.flatMap(describe)), changes: changes)
+  }
+
+  /// Whether an object is in the request's namespace, and the user may see its change at a revision.
+  private func shows(
+    _ type: ResourceType, _ identity: (namespace: ByteString?, name: ByteString),
+    at revision: Revision
+  ) throws(APIError) -> Bool {
+    // The deletion of a Namespace is the operation that those of its contents follow from.
+    let object = ObjectReference(type, namespace: identity.namespace, name: identity.name)
+    let isOwnNamespace = hasTraits && !type.isNamespaced && object.authorizationScope == namespace
+    guard namespace == nil || identity.namespace == namespace || isOwnNamespace else {
+      return false
+    }
+
+    let name = isOwnNamespace ? identity.name : ""
+    return try mayRead(type, in: identity.namespace, name: name)
+      && firstRevision(above: revision, of: type, in: identity.namespace, name: name) == nil
   }
 
   func classify(_ change: inout TimelineEntry.Change, _ event: WatchEvent, by author: ChangeAuthor?)

@@ -14,12 +14,17 @@ struct OperationTests {
   /// Writes objects, and lists the changes as a client of the history API reads them.
   private struct Timeline {
     private(set) var changes: [StoreChange] = []
-    private(set) var origins: [WriteOrigin] = []
+    private(set) var writes: [PastWrite] = []
     private var objects: [Bytes: Value] = [:]
     var milliseconds = 0
 
-    var operations: [Operation] { Operation.group(changes) }
+    var operations: [Operation] { Operation.group(changes, in: OperationScope()) }
     var summaries: [ByteString] { operations.map(\.summary) }
+
+    func selection(of id: OperationID) -> [Revision] {
+      zip(changes, writes).filter { id.includes($1, at: $0.revision, by: $0.author) }.map(
+        \.0.revision)
+    }
 
     /// - Parameter metadata: in YAML; nil deletes the object.
     mutating func write(
@@ -46,7 +51,7 @@ struct OperationTests {
       let item = Value.emptyObject.with("author", author?.value)
         .with("time", .string(ChangeTime.text(.milliseconds(milliseconds))))
       changes.append(StoreChange(change, in: item))
-      origins.append(WriteOrigin(of: write, by: author))
+      writes.append(write)
     }
 
     mutating func record(
@@ -104,14 +109,11 @@ struct OperationTests {
     #expect(Set(timeline.operations.map { $0.changes.map(\.revision) }) == Set(expected.values))
     for operation in timeline.operations {
       let id = try #require(operation.id.flatMap { OperationID($0.description) })
-      let selected = zip(timeline.changes, timeline.origins).filter { change, origin in
-        id.includes(change.revision, from: origin)
-      }
-      #expect(selected.map(\.0.revision) == operation.changes.map(\.revision))
+      #expect(timeline.selection(of: id) == operation.changes.map(\.revision))
 
       let digest = try #require(id.description.split(separator: ".").last)
       let mistyped = try #require(OperationID("2-999.\(digest)"))
-      #expect(!mistyped.includes(operation.first.revision, from: operation.first.origin))
+      #expect(timeline.selection(of: mistyped).isEmpty)
     }
   }
 
@@ -142,6 +144,40 @@ struct OperationTests {
         "helm install web: 2 objects created", "helm install db: 1 object created",
         "helm uninstall web: 2 objects deleted",
       ])
+  }
+
+  @Test("of a pending release take no write that shows nothing of Helm")
+  func pendingRelease() throws {
+    var timeline = Timeline()
+    try timeline.record(1, of: "web", "pending-install", by: nil)
+    for type in [ResourceType.configMaps, .secrets] {
+      try timeline.write(type, "web", Self.marks(of: "web"), by: nil)
+    }
+    try timeline.write(.configMaps, "web", Self.marks(of: "web"), by: nil)
+    timeline.milliseconds += 30_000
+    try timeline.write(.secrets, "web", nil, by: nil)
+    #expect(
+      timeline.summaries == [
+        "helm install web: 2 objects created", "modified configmaps/web", "deleted secrets/web",
+      ])
+  }
+
+  @Test("of a narrowed list have IDs that select only what it shows")
+  func narrowed() throws {
+    var timeline = Timeline()
+    try timeline.write(.configMaps, "a", by: ann)
+    try timeline.write(.clusterRoles, "b", by: ann)
+    try timeline.write(.secrets, "c", by: ann)
+    try timeline.write(.configMaps, "d", by: ann)
+
+    for (scope, shown) in [
+      (OperationScope(namespace: "shop"), [0, 2, 3]),
+      (OperationScope(resource: "configmaps"), [0, 3]),
+    ] {
+      let changes = shown.map { timeline.changes[$0] }
+      let id = try #require(Operation.group(changes, in: scope).first?.id)
+      #expect(timeline.selection(of: id) == changes.map(\.revision))
+    }
   }
 
   @Test("of kubectl end when it writes an object again")
@@ -204,10 +240,10 @@ struct OperationTests {
     #expect(OperationID(text) == nil)
   }
 
-  @Test("leave a feed once, after their pause")
+  @Test("leave a feed after their pause, and again with later consequences")
   func feed() throws {
     var timeline = Timeline()
-    var feed = OperationFeed(after: Revision(1))
+    var feed = OperationFeed(after: Revision(1), in: OperationScope())
     var returned: [Int: [ByteString]] = [:]
     for second in 0..<10 {
       timeline.milliseconds = second * 1_000
@@ -215,12 +251,16 @@ struct OperationTests {
       if second < 2 {
         try timeline.write(.configMaps, "map-\(second)", by: ann)
       }
+      if second == 5 {
+        try timeline.write(.configMaps, "map-0", by: controller)
+      }
       let newest = try #require(timeline.changes.last).revision
       let finished = feed.add(
         Array(timeline.changes[count...]), through: newest, at: .seconds(second))
-      returned[second] = finished.isEmpty ? nil : finished.map(\.summary)
+      returned[second] =
+        finished.isEmpty ? nil : finished.map { "\($0.changes.count) and \($0.consequences.count)" }
     }
-    #expect(returned == [4: ["created configmaps/map-0, configmaps/map-1"]])
+    #expect(returned == [4: ["2 and 0"], 8: ["2 and 1"]])
   }
 
   @Test("are undone without the writes between theirs, and without their exceptions")
@@ -233,10 +273,10 @@ struct OperationTests {
       try store.act(as: user) { try $0.create(manifest) }
     }
 
-    let origin = WriteOrigin(
-      ChangeAuthor(user: "ann"), tool: "", release: nil, isControllerWork: false)
+    let origin = WriteOrigin(ChangeAuthor(user: "ann"), WriteTraits(), isControllerWork: false)
     var selection = WriteSelection()
-    selection.operation = OperationID(start.next...Revision(start.rawValue + 3), origin)
+    selection.operation = OperationID(
+      start.next...Revision(start.rawValue + 3), origin, in: OperationScope())
     #expect(
       try await store.plan(after: start, selection).lines == ["- configmap/a", "- configmap/c"])
 

@@ -6,7 +6,7 @@ import pty
 import subprocess
 import unittest
 
-from harness import PROGRAMS, TIMEOUT_SECONDS, Case, inherited, named
+from harness import PROGRAMS, TIMEOUT_SECONDS, Case, inherited, named, until
 from support import Cluster, archive_and_compact, core, manifest
 
 KEELSONCTL = PROGRAMS / "keelsonctl"
@@ -33,12 +33,14 @@ class Operations(Case):
         return result.stdout + result.stderr
 
     def test_an_id_selects_one_command(self):
-        self.start_member(f"--backup-target=file://{self.folder}", "--backup-upload-interval=20ms", "--backup-drill=false")
+        (self.folder / "target").mkdir()
+        self.start_member(f"--backup-target=file://{self.folder}/target", "--backup-upload-interval=20ms", "--backup-drill=false")
+        until(lambda: list(self.folder.glob("target/*/*/*.json")), "a full backup")
         self.create("ann", "a", labels={"app": "web"})
         self.create("bob", "b")
         self.create("ann", "c", "d", annotations={"note": "x"})
 
-        listed = [self.history("--since=1h", "--people", "configmaps", source) for source in self.sources]
+        listed = [self.history("--since=1h", "--people", source) for source in self.sources]
         self.assertEqual(listed[0], listed[1])
         ann, bob = listed[0]
         self.assertEqual(ann["summary"], "created configmaps/a, configmaps/c, configmaps/d")
@@ -63,6 +65,23 @@ class Operations(Case):
             self.assertEqual([item["id"] for item in self.history("--author=ann", "--from-backups", source)], [ann["id"]])
         self.undo(ann["id"], "--yes", self.sources[1])
         self.assertEqual(self.names(), ["b"])
+
+    def test_a_namespace_narrows_an_id_and_shows_its_own_deletion(self):
+        self.start_member()
+        self.cluster.create("/api/v1/namespaces", named("shop"))
+        for namespace, name in [("shop", "a"), ("default", "b"), ("shop", "c")]:
+            self.cluster.client("ann").create(core("configmaps", namespace), named(name))
+        for source in self.sources:
+            [shown] = self.history("--author=ann", "-n", "shop", source)
+            self.assertIn("2 deleted", self.undo(shown["id"], "--dry-run", source))
+
+        self.cluster.client("bob").must("DELETE", "/api/v1/namespaces/shop")
+        until(lambda: self.cluster.status("/api/v1/namespaces/shop") == 404, "the deletion")
+        for source in self.sources:
+            deletion = self.history("--since=1h", "-n", "shop", source)[-1]
+            self.assertEqual(deletion["summary"], "deleted namespaces/shop")
+            self.assertLessEqual({"a", "c"}, {change["name"] for change in deletion["consequences"]})
+            self.assertIn("+ configmap/c in shop", self.undo(deletion["id"], "--dry-run", source))
 
     def test_apply(self):
         self.start_member()

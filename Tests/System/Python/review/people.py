@@ -163,7 +163,7 @@ spec: {selector: {app: web}, ports: [{port: 80}]}
         rows, notes = history("--people", "--since=1h", "-n", "shop", f"--endpoints={store}")
         workload = [row for row in rows if "secrets/sh.helm.release" not in row]
         expected = [f"{action} {name}/web" for action in ["created", "deleted"] for name in ["deployments.apps", "services"]]
-        self.assertCountEqual(workload, [*expected, "modified deployments.apps/web"])
+        self.assertCountEqual(workload, [*expected, "modified deployments.apps/web", "created namespaces/shop"])
         self.assertIn("deleted secrets/sh.helm.release.v1.web.v2", rows)
         self.assertIn("changes by controllers left out", notes)
 
