@@ -156,7 +156,7 @@ public final class SimulatedDisk: SimulatedFileSystem {
       guard let inode = state.tree.inode(at: path), !state.tree.isDirectory(inode) else {
         return nil
       }
-      return state.inodes[inode].content
+      return state.inodes[inode].content.bytes
     }
   }
 

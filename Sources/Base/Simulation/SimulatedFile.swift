@@ -21,10 +21,7 @@ final class SimulatedFile: File {
       let start = min(Int(offset), inode.content.count)
       let count = min(buffer.count, inode.content.count - start)
       if (start..<start + count).overlaps(inode.unreadable) { return nil }
-      unsafe inode.content.withUnsafeBytes { content in
-        let part = unsafe UnsafeRawBufferPointer(rebasing: content[start..<start + count])
-        unsafe buffer.copyMemory(from: part)
-      }
+      unsafe inode.content.copy(start..<start + count, to: buffer)
       return count
     }
     guard let count else { throw .inputOutput(attempt, errno: 5) }

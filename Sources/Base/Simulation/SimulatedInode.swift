@@ -9,11 +9,11 @@ struct SimulatedInode {
   }
 
   /// The contents that reads return.
-  var content: [UInt8] = []
+  var content = SparseBytes()
   /// The byte range whose reads fail.
   var unreadable = 0..<0
   /// The contents that are guaranteed to survive a crash.
-  private(set) var durable: [UInt8] = []
+  private(set) var durable = SparseBytes()
   /// The unsynced changes, in order.
   private(set) var changes: [Change] = []
 
@@ -38,8 +38,8 @@ struct SimulatedInode {
 
   /// Flips one bit in both the cached and the durable contents.
   mutating func flip(bit: Int, at offset: Int) {
-    if offset < content.count { content[offset] ^= 1 << UInt8(bit) }
-    if offset < durable.count { durable[offset] ^= 1 << UInt8(bit) }
+    content.flip(bit: bit, at: offset)
+    durable.flip(bit: bit, at: offset)
   }
 
   /// Simulates a power loss, in which each sector of each unsynced write independently survives or is lost.
@@ -70,20 +70,10 @@ struct SimulatedInode {
     changes.removeAll()
   }
 
-  private static func apply(_ change: Change, to target: inout [UInt8]) {
+  private static func apply(_ change: Change, to target: inout SparseBytes) {
     switch change {
-    case .size(let size):
-      if size < target.count {
-        target.removeLast(target.count - size)
-      } else {
-        target.append(contentsOf: repeatElement(0, count: size - target.count))
-      }
-    case .bytes(let offset, let bytes):
-      let end = offset + bytes.count
-      if target.count < end {
-        target.append(contentsOf: repeatElement(0, count: end - target.count))
-      }
-      target.replaceSubrange(offset..<end, with: bytes)
+    case .size(let size): target.resize(to: size)
+    case .bytes(let offset, let bytes): target.write(bytes, at: offset)
     }
   }
 }
