@@ -302,6 +302,8 @@ let package = Package(
     module(
       "ObjectTools/Dependencies", ["APIMachinery", "Documents", "Primitives", "Serialization"]),
     module(
+      "ObjectTools/Authors", ["APIMachinery", "Dependencies", "Documents", "Kinds", "Primitives"]),
+    module(
       "ObjectTools/StoredObjects",
       [
         "APIMachinery", "Admission", "Controllers", "Documents", "Kinds", "Primitives", "Registry",
@@ -318,8 +320,9 @@ let package = Package(
     module(
       "ObjectTools/ObjectRecovery",
       [
-        "APIMachinery", "Controllers", "Dependencies", "Documents", "FieldManager", "Kinds",
-        "Operations", "StoredObjects", "ObjectPrinting", "Memory", "Primitives", "Registry",
+        "APIMachinery", "Admission", "Controllers", "Dependencies", "Documents", "FieldManager",
+        "Kinds", "Operations", "StoredObjects", "ObjectPrinting", "Memory", "Primitives",
+        "Registry", "Requests",
         "Serialization",
       ]),
     module(
@@ -517,6 +520,12 @@ let package = Package(
         "Serialization", deque,
       ]),
     module(
+      "Servers/AuthorObserver",
+      [
+        "APIMachinery", "Authors", "Dependencies", "Documents", "HTTPServer", "HTTPTransport",
+        "KubernetesRuntime", "MVCC", "Memory", "Primitives", "Registry", "Serialization",
+      ]),
+    module(
       "Servers/KubernetesMetrics",
       [
         "APIMachinery", "Admission", "Environment", "HTTPServer", "HTTPTransport",
@@ -590,7 +599,7 @@ let package = Package(
         "Requests",
         "S3",
         "Serialization", "ServiceRecords", "SnapshotFile", "SnapshotInput", "Storage", "Telemetry",
-        "URLs", "EtcdTakeover",
+        "URLs", "EtcdTakeover", "AuthorObserver",
         deque,
         .product(name: "Logging", package: "swift-log"),
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
@@ -657,7 +666,8 @@ let package = Package(
     module(
       "Programs/Kubeadm",
       [
-        "APIMachinery", "Archive", "Certificates", "CommandRuntime", "Controllers", "Descriptors",
+        "APIMachinery", "Archive", "Authors", "Certificates", "CommandRuntime", "Controllers",
+        "Descriptors",
         "Documents", "Encryption", "Environment", "HTTPTransport", "KeelsonClient",
         "KubernetesConnection", "LinuxEnvironment", "Member", "Primitives", "Recovery",
         "ReplicaCore", "S3", "Serialization", "SnapshotFile", "Storage", "StoredObjects",
@@ -836,7 +846,7 @@ let package = Package(
         "APIMachinery", "Admission", "Audit", "Authentication", "Authorization", "Certificates",
         "Controllers", "CoreKinds", "Dependencies", "Documents", "Encoding", "FieldManager",
         "Kinds", "KubernetesRecordings", "ObjectRecovery", "StoredObjects", "Operations",
-        "Primitives", "Registry", "Requests", "Serialization", "TakeoverPreflight",
+        "Authors", "Primitives", "Registry", "Requests", "Serialization", "TakeoverPreflight",
       ]),
     support("TestPeers", ["ProcessHarness", "TestSupport"]),
     tests(

@@ -113,6 +113,7 @@ tests:
       - {series: 'keelson_problem{job="keelson", instance="kms_down", problem="kms_down"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="manifests_differ", problem="manifests_differ"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="volumes_not_released", problem="volumes_not_released"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="authors_not_observed", problem="authors_not_observed"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="two_histories", problem="two_histories"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="peer_unreachable", problem="peer_unreachable"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="learner_behind", problem="learner_behind"}', values: '1x30'}
@@ -159,6 +160,7 @@ tests:
           - {labels: '{alertname="KeelsonKMSPluginDown", instance="kms_down"}', value: 1}
           - {labels: '{alertname="KeelsonManifestsOutOfSync", instance="manifests_differ"}', value: 1}
           - {labels: '{alertname="KeelsonVolumesNotReleased", instance="volumes_not_released"}', value: 1}
+          - {labels: '{alertname="KeelsonAuthorsNotObserved", instance="authors_not_observed"}', value: 1}
           - {labels: '{alertname="KeelsonTwoHistories", instance="two_histories"}', value: 1}
           - {labels: '{alertname="KeelsonMemberUnreachable", instance="peer_unreachable"}', value: 1}
           - {labels: '{alertname="KeelsonLearnerBehind", instance="learner_behind"}', value: 1}

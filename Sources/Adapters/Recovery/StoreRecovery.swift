@@ -120,6 +120,15 @@ package struct StoreRecovery {
     expecting expected: ByteString?
   ) async throws -> Preparation {
     let plan = try await plan(towards: goal)
+    let report = try await report(on: plan, findings, expecting: expected)
+    return Preparation(
+      plan: plan, report: report, goal: goal, findings: findings, revision: revision)
+  }
+
+  /// Describes a plan, and says why it must not run, if so.
+  func report(on plan: RecoveryPlan, _ findings: Findings, expecting expected: ByteString?)
+    async throws -> RecoveryReport
+  {
     var warnings = findings.warnings
     if !plan.losses.isEmpty {
       let losses = plan.losses.joined(separator: ", ")
@@ -140,8 +149,7 @@ package struct StoreRecovery {
       refusal: refusal?.message, digest: plan.digest, surroundings: findings.surroundings,
       period: findings.period)
     report.describe(plan, showsContents: request.showsContents)
-    return Preparation(
-      plan: plan, report: report, goal: goal, findings: findings, revision: revision)
+    return report
   }
 
   private func harm(of plan: RecoveryPlan) async throws -> Refusal? {

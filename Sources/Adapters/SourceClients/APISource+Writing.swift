@@ -4,7 +4,7 @@ package import KeelsonDocuments
 internal import KeelsonKubernetesConnection
 package import KeelsonManifests
 package import KeelsonObjectSources
-internal import KeelsonPrimitives
+package import KeelsonPrimitives
 package import KeelsonRecovery
 internal import KeelsonStoredObjects
 
@@ -28,6 +28,31 @@ extension APISource {
   package func recover(_ request: RecoveryRequest) async throws -> RecoveryReport {
     RecoveryReport(
       try await send("POST", InspectionEndpoint.recover.rawValue, body: request.value.json))
+  }
+
+  /// Has a member plan an undo with the user's own rights and, unless it is a dry run, execute it.
+  package func undo(_ request: RecoveryRequest, in namespace: String) async throws -> RecoveryReport
+  {
+    RecoveryReport(
+      try await send(
+        "POST", InspectionEndpoint.undo.rawValue, ["namespace": namespace], body: request.value.json
+      ))
+  }
+
+  /// Whether the server says that the user lacks a verb on `history` in all namespaces.
+  package func deniesHistory(_ verb: ByteString) async throws -> Bool {
+    let attributes = Value.object([
+      "group": "keelson.dev", "resource": "history", "verb": .string(verb),
+    ])
+    let review = Value.object([
+      "apiVersion": "authorization.k8s.io/v1", "kind": "SelfSubjectAccessReview",
+      "spec": .object(["resourceAttributes": attributes]),
+    ])
+    let response = try await client.send(
+      "POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", body: review.json)
+    // If an authorizer has failed, an administrator must not get the lesser undo.
+    let status = response.body["status"]
+    return response.status == 201 && status?["allowed"] != true && status?["evaluationError"] == nil
   }
 
   /// Has a member revoke a user, and returns the value of its `RevocationReport`.

@@ -77,7 +77,8 @@ public struct AuditRecord: Sendable {
     switch (request.group, request.resource) {
     case ("", "configmaps"), ("", "secrets"), ("authentication.k8s.io", "tokenreviews"): true
     // Their responses may quote any object, also one for which the policy has a lower level.
-    case ("keelson.dev", let route): ["apply", "history", "recover", "search"].contains(route)
+    case ("keelson.dev", let route):
+      ["apply", "history", "recover", "search", "undo"].contains(route)
     case ("", "serviceaccounts"): request.subresource == "token"
     default: false
     }

@@ -60,9 +60,11 @@ package enum ClientName {
       || controlPlaneUsers.contains(author.user) || author.user.hasPrefix("system:node:")
   }
 
-  /// Whether an author is no program of the cluster. A pipeline with a user's certificate counts too.
+  /// Whether an author is no program of the cluster. A pipeline with a user's certificate counts too,
+  /// and so does an observed token that is bound to no pod.
   package static func isHuman(_ author: ChangeAuthor) -> Bool {
     guard !author.isEtcdClient, !isControlPlane(author) else { return false }
+    if author.isObserved { return !author.isObservedInPod }
     return isInteractive(manager: author.manager) || !author.user.hasPrefix("system:")
   }
 }

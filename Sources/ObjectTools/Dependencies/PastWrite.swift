@@ -4,8 +4,9 @@ package import KeelsonPrimitives
 
 /// One write to an object, and whether it is the work of a controller (ADR 39).
 ///
-/// Behind a kube-apiserver and in a mirror, no write has the name of its user. The object's
-/// `managedFields` and its owners then decide. A write counts as a person's only on such evidence.
+/// In a mirror, and behind a kube-apiserver that is not observed, no write has the name of its user.
+/// The object's `managedFields` and its owners then decide. A write counts as a person's only on
+/// such evidence.
 package struct PastWrite: Sendable {
   package enum Kind: Sendable {
     /// Also the write that puts another object in the place of one, or that ends its termination.
@@ -75,16 +76,14 @@ package struct PastWrite: Sendable {
     guard let object = new ?? old, !type.isEvent, !type.isA(.leases) else { return .controller }
     if let author {
       if ClientName.isControlPlane(author) { return .controller }
-      if ClientName.isHuman(author) { return isSideEffect ? .controller : .person }
+      if ClientName.isHuman(author), !(author.isObserved && isByStatusWriter) {
+        return isSideEffect ? .controller : .person
+      }
     }
     if kind == .finalization || changesOnlyStatus { return .controller }
-    if let author { return writer(withServiceAccount: author) }
-
-    switch kind {
-    case .creation: return maker(of: object)
-    case .deletion: return writer(ofDeletionOf: object)
-    case .modification, .finalization: return writer(ofChangeTo: object)
-    }
+    guard let author else { return writer(byTracesIn: object) }
+    return author.isObserved
+      ? writer(observed: author, of: object) : writer(withServiceAccount: author)
   }
 
   /// The field managers of people's tools whose entries a write has renewed.
@@ -109,12 +108,36 @@ package struct PastWrite: Sendable {
     Value.isMissing(object[path: "metadata", "deletionTimestamp"]) ? object : nil
   }
 
-  // MARK: Modifications
+  // MARK: Authors and modifications
 
   /// Whether the server makes the write in the name of a user who writes another object.
   private var isSideEffect: Bool {
     type.qualifiedName == "ipaddresses.networking.k8s.io"
       || type.isA(.resourceQuotas) && changesOnlyStatus
+  }
+
+  private func writer(byTracesIn object: Value) -> Writer {
+    switch kind {
+    case .creation: maker(of: object)
+    case .deletion: writer(ofDeletionOf: object)
+    case .modification, .finalization: writer(ofChangeTo: object)
+    }
+  }
+
+  /// Whether its field manager also writes the object's status, as an operator outside the cluster does.
+  private var isByStatusWriter: Bool {
+    let entries = new?.list("metadata", "managedFields") ?? []
+    let managers = entries.filter { $0["subresource"] == "status" }.map { $0.string("manager") }
+    return changedEntries.contains { managers.contains($0.string("manager")) }
+  }
+
+  /// A program counts as a person only if it is a person's tool. A deletion shows no tool, but Flux
+  /// and Argo CD name their accounts like their field managers.
+  private func writer(observed author: ChangeAuthor, of object: Value) -> Writer {
+    guard kind == .deletion else { return writer(byTracesIn: object) }
+    let account = author.user.utf8.reversed().prefix { $0 != UInt8(ascii: ":") }.reversed()
+    let isDeployed = ClientName.isDeployTool(manager: ByteString(decoding: Bytes(account)))
+    return isDeployed ? .person : .program
   }
 
   private func writer(withServiceAccount author: ChangeAuthor) -> Writer {

@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonDependencies
 package import KeelsonDocuments
 internal import KeelsonManifests
 internal import KeelsonPrimitives
@@ -51,7 +52,7 @@ extension ObjectSource {
         guard let author = version.author else { continue }
         let time = version.time.map { Value.string(Timestamp.text($0.components.seconds)) }
         traced[index] = field.with("user", .string(author.user))
-          .with("manager", author.manager.isEmpty ? nil : .string(author.manager))
+          .with("manager", author.isObserved ? field["manager"] : author.value["manager"])
           .with("time", time ?? field["time"])
       }
     }

@@ -28,10 +28,11 @@ package struct Operation: Sendable {
 
   /// The author, with the tool that the objects show if the store has recorded none.
   package var author: ChangeAuthor? {
-    guard let recorded = first.author, recorded.isEtcdClient, !tool.isEmpty else {
+    guard let recorded = first.author, recorded.tool == nil, !tool.isEmpty else {
       return first.author
     }
-    return ChangeAuthor(user: recorded.user, manager: tool)
+    return ChangeAuthor(
+      user: recorded.user, manager: recorded.isObserved ? "\(tool), \(recorded.manager)" : tool)
   }
 
   /// Empty if nothing shows it.
@@ -59,6 +60,7 @@ package struct Operation: Sendable {
     .with("id", id.map { .string(ByteString($0.description)) })
     .with("time", first.time.map { .string(ChangeTime.text($0)) })
     .with("author", author?.value)
+    .with("observed", first.author?.isObserved == true ? true : nil)
     .with("tool", tool.isEmpty ? nil : .string(tool))
     .with("byController", first.isControllerWork ? true : nil)
   }

@@ -50,7 +50,6 @@ struct WriteOrigin: Hashable, Sendable {
 extension PastWrite {
   /// Returns the name that the client gave for itself, or an empty string.
   func tool(by author: ChangeAuthor?) -> ByteString {
-    guard let author, !author.isEtcdClient else { return tools.first ?? "" }
-    return author.manager
+    author?.tool ?? tools.first ?? ""
   }
 }

@@ -19,8 +19,8 @@ package enum KubeadmLimits {
   package static let mountedFiles = 1_000
   /// The size of such a volume, with the same effect.
   package static let mountedBytes = 4 * 1024 * 1024
-  /// The time for a kube-apiserver to begin or end the hold of volumes. After that, `hold-volumes` fails.
-  package static let volumeHoldChange = Duration.seconds(20)
+  /// The time for a kube-apiserver to follow `hold-volumes` or `observe-authors`. After that, the command fails.
+  package static let admissionChange = Duration.seconds(20)
 
   static let silentWait = Duration.seconds(30)
   static let peerContact = Duration.seconds(3)

@@ -22,24 +22,19 @@ package struct VolumeHoldSwitch {
   /// - Parameter graceSeconds: nil keeps the current period.
   package func turnOn(graceSeconds: Int64?) async throws -> Int64 {
     try await refuseKeelson()
-    guard try await send("GET", Self.policies, query: [("limit", "1")]) != nil else {
+    guard try await client.object("GET", Self.policies, query: [("limit", "1")]) != nil else {
       throw Failure(
         .error, "the server has no ValidatingAdmissionPolicy, so it cannot hold volumes",
         advice: "Upgrade to Kubernetes 1.30 or later, or give volumes the reclaim policy Retain.")
     }
 
-    let former = try await send("GET", Self.policy)
+    let former = try await client.object("GET", Self.policy)
     let seconds =
       graceSeconds ?? former.flatMap(VolumeHoldPolicy.graceSeconds) ?? Self.defaultSeconds
-    // Server-side apply also repairs a policy that was edited.
-    let applied = try await client.send(
-      "PATCH", Self.policy, query: [("fieldManager", "keelsonctl"), ("force", "true")],
-      contentType: "application/apply-patch+yaml",
-      body: VolumeHoldPolicy.policy(graceSeconds: seconds).json)
-    try check(applied)
+    try await client.apply(VolumeHoldPolicy.policy(graceSeconds: seconds), at: Self.policy)
     if try await waitUntil(isInForce: true) { return seconds }
 
-    let isBound = try await send("GET", Self.binding) != nil
+    let isBound = try await client.object("GET", Self.binding) != nil
     let refusal = try await refusalOfProbe()
     if former == nil { try await remove() }
     if let refusal {
@@ -60,7 +55,7 @@ package struct VolumeHoldSwitch {
 
   /// - Parameter confirm: called before anything changes, if the hold is on.
   package func turnOff(confirm: () async throws -> Void) async throws {
-    if try await send("GET", Self.policy) != nil {
+    if try await client.object("GET", Self.policy) != nil {
       try await confirm()
       try await remove()
       guard try await waitUntil(isInForce: false) else {
@@ -73,14 +68,13 @@ package struct VolumeHoldSwitch {
   /// Deletes the policy and its binding, and returns whether there was a policy.
   @discardableResult
   func remove() async throws -> Bool {
-    let existed = try await send("DELETE", Self.policy) != nil
-    _ = try await send("DELETE", Self.binding)
+    let existed = try await client.object("DELETE", Self.policy) != nil
+    _ = try await client.object("DELETE", Self.binding)
     return existed
   }
 
   private func refuseKeelson() async throws {
-    let version = try await send("GET", "/version")?.string("gitVersion") ?? ""
-    guard String(version).contains("keelson") else { return }
+    guard try await client.isKeelson else { return }
     throw Failure(
       .error, "this server is Keelson, where a flag decides whether volumes are held",
       advice: "Give all members --volume-grace-period. The default is 1h, and 0 turns the hold off."
@@ -89,7 +83,7 @@ package struct VolumeHoldSwitch {
 
   /// Returns false if the server has not begun or ceased to deny the probe in time.
   private func waitUntil(isInForce expected: Bool) async throws -> Bool {
-    let end = ContinuousClock.now + KubeadmLimits.volumeHoldChange
+    let end = ContinuousClock.now + KubeadmLimits.admissionChange
     while ContinuousClock.now < end {
       let refusal = try await refusalOfProbe() ?? ""
       if refusal.contains("Policy '\(VolumeHoldPolicy.name)'") == expected { return true }
@@ -111,20 +105,5 @@ package struct VolumeHoldSwitch {
     let response = try await client.send(
       "POST", "/api/v1/persistentvolumes", query: [("dryRun", "All")], body: probe.json)
     return response.status == 201 ? nil : String(response.body.string("message"))
-  }
-
-  /// Returns nil if the path does not exist.
-  private func send(_ method: String, _ path: String, query: [(String, String)] = []) async throws
-    -> Value?
-  {
-    let response = try await client.send(method, path, query: query)
-    if response.status == 404 { return nil }
-    try check(response)
-    return response.body
-  }
-
-  private func check(_ response: (status: Int, body: Value)) throws(Failure) {
-    if (200..<300).contains(response.status) { return }
-    throw Failure(.error, "\(client.server): \(response.body.string("message"))")
   }
 }

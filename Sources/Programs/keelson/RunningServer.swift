@@ -1,3 +1,4 @@
+internal import KeelsonAuthorObserver
 internal import KeelsonDocuments
 internal import KeelsonEtcdAPI
 internal import KeelsonHTTPServer
@@ -125,6 +126,10 @@ struct RunningServer: Sendable {
       String(decoding: await ClusterReport(member: member).value().json, as: UTF8.self)
     }
     if settings.tls?.authorityFile != nil { api.revocations = RevokedCredentials(member.store) }
+    let authors = AuthorObserver(member.store)
+    api.observedAuthor = { authors.author(of: $0, from: $1) }
+    let authorPort =
+      settings.standalone == nil ? AuthorWebhookPort(authors, settings, of: member) : nil
     let keyAuthorizer =
       settings.kubernetesAccess.authorization == .rbacWithRegistryKeys
       ? RegistryKeyAuthorizer(member, encryption: settings.keys.encryption) : nil
@@ -185,6 +190,7 @@ struct RunningServer: Sendable {
       }
       recovery.start()
       exposure.start()
+      authorPort?.start()
       Task {
         await mirror?.start()
         await kubernetes.open(member, on: server) {

@@ -1,10 +1,10 @@
 public import KeelsonAccess
-internal import KeelsonHTTPServer
+package import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonIdentity
-internal import KeelsonMVCC
+package import KeelsonMVCC
 internal import KeelsonMember
-internal import KeelsonPrimitives
+package import KeelsonPrimitives
 internal import KeelsonReplicaCore
 internal import KeelsonTelemetry
 internal import NIOCore
@@ -37,6 +37,8 @@ public struct APIConfiguration: Sendable {
   package var clusterReport: @Sendable () async -> String = { "{}" }
   /// The URL of the member's backup target, or an empty string.
   package var backupTarget: @Sendable () -> String = { "" }
+  /// Returns the user for whom a kube-apiserver makes a transaction, if that is known.
+  package var observedAuthor: (@Sendable (TransactionOperation, PeerIdentity) -> ChangeAuthor?)?
 
   public init() {}
 
@@ -162,12 +164,7 @@ final class APIContext: Sendable {
       // A mirror does not know the authors of its changes, so none is recorded.
       if isForeignWrite(command) { return call.finish(.foreignWrite) }
     } else if command.changesObjects(in: member.store) {
-      let user =
-        author.caller.map { ByteString(decoding: $0.user.bytes) } ?? access.identity(of: call)?.user
-        ?? ""
-      author = .attributed(
-        author,
-        to: ChangeAuthor(user: user.isEmpty ? "system:anonymous" : user, manager: "etcd-api"))
+      author = .attributed(author, to: changeAuthor(of: command, by: author, call))
     }
     member.propose(command, by: author, allowsInline: call.isAlone) { [author] result, steps in
       call.execute {
@@ -179,6 +176,20 @@ final class APIContext: Sendable {
         }
       }
     }
+  }
+
+  private func changeAuthor(of command: Command, by author: CommandAuthor, _ call: ServerCall)
+    -> ChangeAuthor
+  {
+    if case .store(.transaction(let transaction)) = command,
+      let observed = configuration.observedAuthor?(transaction, call.peer)
+    {
+      return observed
+    }
+    let user =
+      author.caller.map { ByteString(decoding: $0.user.bytes) } ?? access.identity(of: call)?.user
+      ?? ""
+    return ChangeAuthor(user: user.isEmpty ? "system:anonymous" : user, manager: "etcd-api")
   }
 
   /// Runs `body` on the call's event loop once all previously acknowledged writes are visible (a linearizable read).

@@ -10,6 +10,19 @@ struct UndoCommandTests {
   @Test("reverses one of the operations that history lists")
   func operations() async throws { try await runPythonTests("review/operations") }
 
+  @Test(
+    "lets a team undo with its own rights",
+    .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
+  func team() async throws { try await runPythonTests("review/team_undo", ["Accidents"]) }
+
+  @Test(
+    "writes for a team what its requests could, and shows nothing that it may not read",
+    arguments: TestSettings.seeds(1, long: 5))
+  func teamModel(seed: UInt64) async throws {
+    let environment = ["SEED": "\(seed)", "ROUNDS": TestSettings.isLong ? "40" : "5"]
+    try await runPythonTests("review/team_undo", ["Model"], environment: environment)
+  }
+
   @Test("continues into the backups, fails across a gap, and names an earlier timeline", .release)
   func past() async throws { try await runPythonTests("review/finding_the_past") }
 

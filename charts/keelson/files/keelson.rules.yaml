@@ -370,6 +370,14 @@ groups:
         annotations:
           summary: Keelson at {{ $labels.instance }} cannot release held volumes.
           description: They keep their storage after the grace period. The member's log names the object that it cannot read.
+      - alert: KeelsonAuthorsNotObserved
+        expr: keelson_problem{job=~".*keelson.*", problem="authors_not_observed"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Keelson at {{ $labels.instance }} cannot serve the webhook that observes authors.
+          description: The history does not name the users of this machine's kube-apiserver. The member's log has the reason.
       - alert: KeelsonKMSPluginDown
         expr: keelson_problem{job=~".*keelson.*", problem="kms_down"} == 1
         for: 1m

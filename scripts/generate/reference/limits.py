@@ -13,7 +13,7 @@ TITLES = {
     "IdentityLimits": "Users of the etcd API", "BatchLimits": "Batches", "KubernetesLimits": "The Kubernetes API",
     "ObjectLimits": "Webhooks and audit events", "WorkLimits": "The work of a request", "ExpressionLimits": "CEL expressions",
     "CRDLimits": "CRDs", "ProxyLimits": "Proxied requests", "ApplyLimits": "Atomic applies", "RecoveryLimits": "Undo and recovery",
-    "OperationLimits": "Operations in the history",
+    "OperationLimits": "Operations in the history", "AuthorLimits": "Authors behind a kube-apiserver",
     "ReviewLimits": "The access review", "EncryptionLimits": "Encryption at rest", "MemberLimits": "The member",
     "ReplicaLimits": "The write path and storage budgets", "StoreLimits": "The store", "RaftLimits": "Raft", "LogLimits": "The Raft log",
     "PeerLimits": "Peers", "SnapshotLimits": "Snapshot files", "ArchiveLimits": "Backups"}

@@ -19,14 +19,26 @@ public enum BootstrapPolicy {
 
   public static let automatic = "rbac.authorization.kubernetes.io/autoupdate"
 
-  public static let items = roles + [listVisible] + bindings
+  /// The ClusterRole with which a team reads its history, and undoes what it could change anyway.
+  package static let historyReader: ByteString = "keelson:history-reader"
 
-  /// Keelson's own role, which is bound to no one.
-  private static var listVisible: Item {
-    let rule = PolicyRule(verbs: [Visibility.verb], apiGroups: ["*"], resources: ["*"])
-    return item(
-      "roles", ("keelson:list-visible" as ByteString)[...],
-      ClusterRole { $0.rules.values = [rule.value] })
+  public static let items = roles + ownRoles + bindings
+
+  /// Keelson's own roles, which are bound to no one.
+  private static var ownRoles: [Item] {
+    let rules: [(ByteString, PolicyRule)] = [
+      (
+        "keelson:list-visible",
+        PolicyRule(verbs: [Visibility.verb], apiGroups: ["*"], resources: ["*"])
+      ),
+      (
+        historyReader,
+        PolicyRule(verbs: ["read"], apiGroups: ["keelson.dev"], resources: ["history"])
+      ),
+    ]
+    return rules.map { name, rule in
+      item("roles", name[...], ClusterRole { $0.rules.values = [rule.value] })
+    }
   }
 
   private static func item(

@@ -6,14 +6,16 @@ package enum InspectionEndpoint: ByteString, Sendable {
   case search = "/apis/keelson.dev/v1/search"
   case health = "/apis/keelson.dev/v1/health"
   case recover = "/apis/keelson.dev/v1/recover"
+  case undo = "/apis/keelson.dev/v1/undo"
   case revoke = "/apis/keelson.dev/v1/revoke"
   case usage = "/apis/keelson.dev/v1/usage"
 
   /// Returns the right that the route needs, besides those to read the objects in its response.
   package func attributes(namespace: ByteString) -> AuthorizationAttributes {
     switch self {
-    // Not `get`, which several default roles have on all resources.
-    case .history:
+    // Not `get`, which several default roles have on all resources. An undo also authorizes each of
+    // its writes.
+    case .history, .undo:
       AuthorizationAttributes(
         "read", "history", apiGroup: "keelson.dev", version: "v1", namespace: namespace)
     // It skips admission, so the administrator of a namespace must not have it.

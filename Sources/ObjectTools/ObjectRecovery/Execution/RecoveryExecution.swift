@@ -12,7 +12,7 @@ package struct RecoveryExecution {
   package typealias Planner = (RecoveryGoal) async throws -> RecoveryPlan
 
   /// How long controllers get to react before the written objects are read again.
-  private static let settleTime = Duration.seconds(2)
+  static let settleTime = Duration.seconds(2)
 
   private let cluster: LiveCluster
   private let planner: Planner

@@ -3,6 +3,13 @@ internal import KeelsonStoredObjects
 
 /// Why an object is left as it is.
 package enum RecoveryConflict: Hashable, Sendable {
+  /// What no request to the API can do.
+  package enum Privilege: Hashable, Sendable {
+    case boundClaim, finishedWork, termination, replacement, unknownFields
+  }
+
+  case needsAdministrator(Privilege)
+
   // The live object.
   case hasChanged
   case isTerminating
@@ -74,6 +81,8 @@ package enum RecoveryConflict: Hashable, Sendable {
     }
 
     switch self {
+    case .needsAdministrator(let privilege): return privilege.message
+
     case .hasChanged: return "it exists and has changed; --overwrite replaces it"
     case .isTerminating:
       return "another object has its name, and is being deleted; --overwrite replaces it"
@@ -174,6 +183,23 @@ package enum RecoveryConflict: Hashable, Sendable {
         "it was written, and a controller has deleted it again; stop that controller, and repeat the command"
     case .changedAfterwards:
       return "it was undone, and another client has changed it again; stop that client first"
+    }
+  }
+}
+
+extension RecoveryConflict.Privilege {
+  fileprivate var message: ByteString {
+    switch self {
+    case .boundClaim:
+      "a new claim would not get its volume back. Ask an administrator to recover it at once, "
+        + "before the volume is erased"
+    case .finishedWork:
+      "it has finished, and as a new object it would run again; an administrator can recover it"
+    case .termination: "only an administrator's undo can stop its deletion"
+    case .replacement:
+      "the live object would not go at once; delete it, and repeat the command when it is gone"
+    case .unknownFields:
+      "it has fields that this release does not know; an administrator can recover it"
     }
   }
 }

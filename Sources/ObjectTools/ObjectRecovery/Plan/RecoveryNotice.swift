@@ -15,6 +15,7 @@ package enum RecoveryNotice: Hashable, Sendable {
     case deletionsGoOn
     case podKeepsVolume(ByteString)
     case gap(ByteString)
+    case versionsNeedAdministrator(ByteString)
 
     case volumeMayBeErased(ByteString)
     case volumeIsGone(ByteString)
@@ -54,6 +55,8 @@ package enum RecoveryNotice: Hashable, Sendable {
   case derivedObjectsAreNew(of: [ByteString])
   case overruledFields([ByteString], of: ByteString)
   case interleavedWrites(ClosedRange<Revision>)
+  case returnAsNewObjects
+  case onlyVisibleObjects
 
   package var isOmission: Bool { if case .omission = self { true } else { false } }
 
@@ -120,9 +123,14 @@ package enum RecoveryNotice: Hashable, Sendable {
       "this took several transactions, from revision \(revisions.lowerBound) to "
         + "\(revisions.upperBound), and others wrote in between. To reverse it, undo that period "
         + "for its objects only"
+    case .returnAsNewObjects:
+      "with your own rights, deleted objects return as new ones, with new UIDs and without their status"
+    case .onlyVisibleObjects:
+      "this undo covers only the objects in one namespace that you may list"
     case .writesWithoutAuthor(let count):
       "--author cannot select the changes of \(count) \(count == 1 ? "object" : "objects"), because "
-        + "their user is not recorded. Behind a kube-apiserver and in a mirror, no user is"
+        + "their user is not recorded. A mirror records none. Behind a kube-apiserver, the "
+        + "command observe-authors starts the recording"
     }
   }
 }
@@ -143,6 +151,9 @@ extension RecoveryNotice.Omission {
       "the deletion of \(object) began before the period; choose an earlier start"
     case .gap(let reason):
       "some writes of the period are known only by their result, because \(reason)"
+    case .versionsNeedAdministrator(let parent):
+      "the apply set of \(parent) returns without its versions, so it has no rollback; an "
+        + "administrator can recover it with them"
     case .noSelectedWrite(let object): "\(object) has no change that matches"
     case .unprovenEviction(let reason):
       "kube-controller-manager may still take the recovered objects for deleted, and delete their "

@@ -332,7 +332,7 @@ extension RecoveryPlan {
 }
 
 extension WriteOrder.Transaction {
-  fileprivate var indexes: [Int] {
+  var indexes: [Int] {
     switch self {
     case .write(let batch): batch
     case .deletion(let index): [index]

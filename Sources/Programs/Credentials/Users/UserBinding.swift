@@ -65,6 +65,17 @@ struct UserBinding {
     return Plan(binding: self, isNew: false, rule: rule)
   }
 
+  /// Plans the binding with which the user can also read the namespace's history, and undo there.
+  /// Returns nil on a server that lacks that role, such as a kube-apiserver.
+  func planHistory(in enrollment: any UserEnrollment) async throws -> Plan? {
+    let reader = String(BootstrapPolicy.historyReader)
+    guard role != reader, try await read(.clusterRoles, reader, in: enrollment.source()) != nil
+    else { return nil }
+    return try await UserBinding(
+      user: user, roleType: .clusterRoles, role: reader, namespace: namespace
+    ).plan(in: enrollment)
+  }
+
   private func read(_ type: ResourceType, _ name: String, in source: any ObjectSource) async throws
     -> Value?
   {

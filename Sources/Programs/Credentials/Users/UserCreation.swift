@@ -37,6 +37,7 @@ package struct UserCreation {
     let enrollment = try await connect(binding != nil)
     try await checkNamespace(in: enrollment)
     let plan = try await binding?.plan(in: enrollment)
+    let historyPlan = await historyPlan(beside: binding, in: enrollment)
     var session = keepsFile ? try await file.existingSession(of: request, in: enrollment) : nil
     let check = EscalationCheck(
       user: name, binding: plan?.newBinding, groups: keepsFile ? [] : request.groups,
@@ -57,6 +58,7 @@ package struct UserCreation {
 
     if let plan {
       try await plan.execute(in: enrollment)
+      try await historyPlan?.execute(in: enrollment)
       try await plan.confirm(by: session)
       await plan.warnOfEscalation(as: request.groups, in: enrollment)
     }
@@ -78,6 +80,16 @@ package struct UserCreation {
     }
     return UserBinding(
       user: user, roleType: role == nil ? .clusterRoles : .roles, role: name, namespace: namespace)
+  }
+
+  /// The role that was asked for does not depend on this binding, so its refusal is no error.
+  private func historyPlan(beside binding: UserBinding?, in enrollment: any UserEnrollment) async
+    -> UserBinding.Plan?
+  {
+    do { return try await binding?.planHistory(in: enrollment) } catch {
+      Self.say("Note: the user will not see the history, or undo: \(Failure(error).message)")
+      return nil
+    }
   }
 
   private func checkNamespace(in enrollment: any UserEnrollment) async throws {

@@ -201,6 +201,7 @@ package struct Move {
       """
       The cluster runs on Keelson.
       Next, check it with 'keelsonctl status', and run 'keelsonctl kubeadm set-up-backups'.
+      To let the history name the user of each change, run 'keelsonctl kube observe-authors'.
 
       """)
   }

@@ -232,6 +232,9 @@ package struct MoveBack {
     if try await retrying(for: KubeadmLimits.podStart, VolumeHoldSwitch(api.client).remove) {
       Output.write("Volumes are no longer held after their claim is deleted.\n")
     }
+    if try await retrying(for: KubeadmLimits.podStart, AuthorWebhookSwitch(api.client).remove) {
+      Output.write("The webhook that observed authors is removed.\n")
+    }
 
     var remaining: [String] = []
     for other in try await api.storePods() where await program(in: other) != .etcd {

@@ -37,6 +37,9 @@ extension KubeHistory {
 
     let source = try await Plugin.$flags.withValue(flags) { try await open(global, for: given) }
     try await narrow(&selection, in: source)
+    if !scope.allNamespaces {
+      try await selection.keepWithinRights(in: source)
+    }
     printer.scope = selection.scope
     printer.unseen = try await (source as? StoreSource)?.unseenPeriods() ?? []
     let list = try await ChangeList(selection, in: source)

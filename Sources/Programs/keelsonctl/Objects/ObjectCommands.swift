@@ -12,7 +12,7 @@ enum ObjectCommands {
       name: "Object",
       subcommands: [
         KubeGet.self, KubeDescribe.self, KubeDelete.self, KubeHistory.self, KubeUndo.self,
-        KubeRecover.self, KubeExplain.self, KubeResources.self,
+        KubeRecover.self, KubeObserveAuthors.self, KubeExplain.self, KubeResources.self,
       ]),
     CommandGroup(name: "Volume", subcommands: [KubeHoldVolumes.self, KubeReleaseVolume.self]),
     CommandGroup(

@@ -30,8 +30,12 @@ struct KubeUndo: AsyncParsableCommand {
       The period starts at --since, or after the state that --at or --revision names. With \
       --snapshot, it starts at the snapshot's end by default.
 
-      The command shows its plan, asks, and writes without admission. It leaves an object whose undone \
-      fields others have changed since, marks it with !, and exits with 1.
+      The command shows its plan, and asks. It leaves an object whose undone fields others have \
+      changed since, marks it with !, and exits with 1.
+
+      An administrator's undo bypasses admission. A user without the verb recover can undo in one \
+      namespace whose history they may read. Each write is then their own request, so deleted \
+      objects return as new ones, and what they may not write is left.
 
       It reads the store's history, and the members' backups if the period starts earlier. \
       With the etcd API, --backup-target or --snapshot names other backups.
@@ -137,7 +141,8 @@ struct KubeUndo: AsyncParsableCommand {
     let run = RecoveryRun(
       server: source.server, archive: try source.archiveOfBackup(), snapshot: source.snapshot,
       fromBackups: fromBackups,
-      skipKeyCheck: skipKeyCheck, dryRun: dryRun, yes: yes, global: global)
+      skipKeyCheck: skipKeyCheck, dryRun: dryRun, yes: yes, global: global,
+      needsAllNamespaces: allNamespaces)
     try await run.run(request, selecting: selecting)
   }
 

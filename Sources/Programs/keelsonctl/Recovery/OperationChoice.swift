@@ -14,6 +14,7 @@ enum OperationChoice {
   {
     var query = selection
     query.omitsControllers = true
+    try await query.keepWithinRights(in: source)
     let list = try await ChangeList(query, in: source)
     try filter.check(list.changes)
     let undoable = Operation.group(list.changes, in: query.scope).filter {

@@ -13,6 +13,8 @@ struct RecoveryDialog {
   /// Why its period would be another one later, if so.
   let periodChange: String?
   let archive: ArchiveOptions
+  /// The only namespace of an undo with the user's own rights.
+  var namespace: String?
 
   func confirm(_ plan: RecoveryReport, execute: () async throws -> RecoveryReport) async throws {
     var isComplete = false
@@ -125,7 +127,7 @@ struct RecoveryDialog {
     Output.write(summary(of: report) + "\n")
     if isUndo, let written = report.written {
       Output.write(
-        "To reverse this undo: \(UndoCommandLine(reversing: written))\n")
+        "To reverse this undo: \(UndoCommandLine(reversing: written, in: namespace))\n")
     }
 
     let conflicts = report.objects.count { $0.action == .conflict }

@@ -23,6 +23,8 @@ struct RecoveryRun {
   let dryRun: Bool
   let yes: Bool
   let global: ConnectionOptions
+  /// Whether the user has insisted on all namespaces.
+  var needsAllNamespaces = false
 
   /// Whether the user has asked for the members' backups, which alone have other timelines.
   private var usesOwnBackups: Bool {
@@ -65,8 +67,15 @@ struct RecoveryRun {
       )
     }
     var request = try await selecting(request, member)
+    var dialog = dialog
+    dialog.namespace = try await namespace(ofOwnUndo: request, in: member)
+    func send(_ request: RecoveryRequest) async throws -> RecoveryReport {
+      guard let namespace = dialog.namespace else { return try await member.recover(request) }
+      return try await member.undo(request, in: namespace)
+    }
+
     request.isDryRun = true
-    let plan = try await member.recover(request)
+    let plan = try await send(request)
 
     request.isDryRun = false
     request.expectedPlan = plan.digest
@@ -74,7 +83,20 @@ struct RecoveryRun {
     if let period = plan.period {
       request.undo?.until = .revision(period.end)
     }
-    try await dialog.confirm(plan) { try await member.recover(request) }
+    try await dialog.confirm(plan) { try await send(request) }
+  }
+
+  /// Returns the namespace of an undo whose user lacks the verb `recover`, and so uses their own rights.
+  private func namespace(ofOwnUndo request: RecoveryRequest, in member: APISource) async throws
+    -> String?
+  {
+    guard let undo = request.undo, try await member.deniesHistory("recover") else { return nil }
+    if needsAllNamespaces {
+      throw Failure(
+        .error, "an undo in all namespaces needs the verb recover on history",
+        advice: "With your own rights, you can undo in one namespace: give it with -n.")
+    }
+    return undo.namespace.map(String.init) ?? member.announcedNamespace()
   }
 
   private func runThroughEtcd(

@@ -22,8 +22,8 @@ struct UndoCommandLine: CustomStringConvertible {
   }
 
   /// Undoes the writes of this process.
-  init(reversing period: RecoveryReport.Period) {
-    self.init(period, selecting: [], readsBackups: false)
+  init(reversing period: RecoveryReport.Period, in namespace: String?) {
+    self.init(period, selecting: namespace.map { ["-n", $0] } ?? [], readsBackups: false)
   }
 
   private init(_ period: RecoveryReport.Period, selecting selection: [String], readsBackups: Bool) {

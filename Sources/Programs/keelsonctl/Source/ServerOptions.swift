@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Glibc
 internal import KeelsonClient
 internal import KeelsonEncryption
+internal import KeelsonKubeadm
 internal import KeelsonKubernetesConnection
 internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources
@@ -31,6 +32,18 @@ struct KubeconfigOptions: ParsableArguments {
       Output.writeError("Warning: --endpoints has no effect beside --kubeconfig\n")
     }
     return try connect()
+  }
+
+  /// Connects as kubectl would, but on a node of kubeadm with its admin.conf, and names the server.
+  func connectAsAdministrator() throws -> APIClient {
+    let isChosen = kubeconfig != nil || context != nil || Plugin.flags != nil
+    let isOnNode = MemberSettings.kubeadm?.isInPod == false
+    let client =
+      isOnNode && !isChosen ? try AdminAPI(KubeadmNode()).client : try connect(timeoutSeconds: 30)
+    if Plugin.flags == nil {
+      Output.writeError("Using the Kubernetes API at \(client.server)\n")
+    }
+    return client
   }
 
   /// Connects as kubectl would: without `--kubeconfig`, by `KUBECONFIG` or `~/.kube/config`.

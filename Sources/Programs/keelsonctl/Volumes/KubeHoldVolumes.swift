@@ -40,8 +40,7 @@ struct KubeHoldVolumes: AsyncParsableCommand {
   func run() async throws {
     if off, period != nil { throw Failure.badArguments("--for and --off exclude each other") }
     let seconds = try period.map(Self.seconds)
-    let client = try connect()
-    if Plugin.flags == nil { Output.writeError("Using the Kubernetes API at \(client.server)\n") }
+    let client = try kube.connectAsAdministrator()
     let hold = VolumeHoldSwitch(client)
 
     guard off else {
@@ -55,14 +54,6 @@ struct KubeHoldVolumes: AsyncParsableCommand {
       if !held.isEmpty { try VolumeRelease.confirm(held) }
     }
     Output.write("Volumes are not held.\n")
-  }
-
-  private func connect() throws -> APIClient {
-    let isChosen = kube.kubeconfig != nil || kube.context != nil || Plugin.flags != nil
-    guard !isChosen, MemberSettings.kubeadm?.isInPod == false else {
-      return try kube.connect(timeoutSeconds: 30)
-    }
-    return try AdminAPI(KubeadmNode()).client
   }
 
   private static func seconds(_ text: String) throws(Failure) -> Int64 {

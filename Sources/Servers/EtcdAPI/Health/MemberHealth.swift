@@ -10,7 +10,7 @@ package final class MemberHealth: Sendable {
   package enum Source: Sendable {
     case lifecycle, metrics, reads, resources, etcdPort, certificates, authentication, authorization
     case kubernetes, encryption, renewal, controllers, manifests, crashes, backups, settings, mirror
-    case volumes
+    case volumes, authors
   }
 
   private let log: @Sendable (MemberNotice) -> Void

@@ -41,6 +41,7 @@ package struct Problem: Hashable, Sendable {
     case archiveUpkeepFails = "archive_upkeep_fails"
     case localArchiveStopped = "local_archive_stopped"
     case volumesNotReleased = "volumes_not_released"
+    case authorsNotObserved = "authors_not_observed"
     case manifestsDiffer = "manifests_differ"
     case certificateExpiring = "certificate_expiring"
   }

@@ -21,6 +21,8 @@ struct ServerAdmission: WriteAdmission {
   private let served: ResourceTable
   /// Whether quotas reject single objects. Otherwise they judge only the whole result.
   var chargesEachObject = false
+  /// The verb that a write to an existing object needs.
+  var updateVerb: ByteString = "patch"
   let policies: AdmissionPolicies?
 
   var store: MemberObjectStore { apply.store }
@@ -82,7 +84,7 @@ struct ServerAdmission: WriteAdmission {
       throw .badRequest("\(type.apiVersion(version)) \(type.plural) are not served")
     }
 
-    let verb = write.body == nil ? "delete" : exists ? "patch" : "create"
+    let verb = write.body == nil ? "delete" : exists ? updateVerb : "create"
     let access = write.object.access(verb)
     if (try? apply.check(access)) == nil {
       // kubectl sends no patch for an unchanged object, and so needs no right to.

@@ -20,13 +20,7 @@ struct ServerRecovery: Sendable {
 
   func run(_ request: RecoveryRequest) async throws(APIError) -> RecoveryReport {
     try await store.catchUp()
-    do {
-      return try await MemoryLedger.current.withValue(store.memory) { try await recover(request) }
-    } catch let shortage as MemoryShortage {
-      throw APIError(shortage)
-    } catch {
-      throw store.failure ?? error as? APIError ?? APIError(422, "Invalid", "\(error)")
-    }
+    return try await store.recovering { try await recover(request) }
   }
 
   private func recover(_ request: RecoveryRequest) async throws -> RecoveryReport {
@@ -118,6 +112,21 @@ struct ServerRecovery: Sendable {
   private func backups() throws -> StoreRecovery.Origin {
     let (archive, own) = try store.context.openBackups()
     return .archive(archive, own: own)
+  }
+}
+
+extension MemberObjectStore {
+  /// Runs a recovery within this store's memory, and turns its errors into those of the API.
+  func recovering(_ body: () async throws -> RecoveryReport) async throws(APIError)
+    -> RecoveryReport
+  {
+    do {
+      return try await MemoryLedger.current.withValue(memory) { try await body() }
+    } catch let shortage as MemoryShortage {
+      throw APIError(shortage)
+    } catch {
+      throw failure ?? error as? APIError ?? APIError(422, "Invalid", "\(error)")
+    }
   }
 }
 

@@ -43,6 +43,33 @@ extension KubernetesCall {
 
   /// Serves `InspectionEndpoint.recover`, once the request is authorized.
   func serveRecovery() throws(APIError) {
+    let parsed = try recoveryRequest()
+    let recovery = ServerRecovery(
+      store: MemberObjectStore(context, author: try writeOptions(.create).author),
+      audit: objectAudit(isDryRun: false), user: requester, authorizer: authorizer)
+    try enqueue(on: recovery.store, reserving: firstPlanBytes) { () async throws(APIError) in
+      self.respond(200, try await recovery.run(parsed).value.json)
+    }
+  }
+
+  /// Serves `InspectionEndpoint.undo`, once the user may read the history of its namespace.
+  func serveUndo() throws(APIError) {
+    let namespace = query["namespace"] ?? ""
+    if let complaint = NamespaceName.errorMessage(namespace) {
+      throw .badRequest("namespace \(complaint)")
+    }
+    let objects = try authorizeEachObject()
+    let parsed = try recoveryRequest()
+    let apply = ServerApply(
+      store: MemberObjectStore(context, author: try writeOptions(.create).author), user: requester,
+      audit: objectAudit(isDryRun: parsed.isDryRun), check: objects.check, authorizer: authorizer)
+    let undo = ServerUndo(apply: apply, authorizer: objects, namespace: namespace)
+    try enqueue(on: apply.store, reserving: firstPlanBytes) { () async throws(APIError) in
+      self.respond(200, try await undo.run(parsed).value.json)
+    }
+  }
+
+  private func recoveryRequest() throws(APIError) -> RecoveryRequest {
     guard request.method == "POST" else {
       throw APIError(405, "MethodNotAllowed", "only POST is supported")
     }
@@ -52,13 +79,7 @@ extension KubernetesCall {
       throw .badRequest(
         "the body must be JSON of at most \(KubernetesLimits.recoveryRequestBytes) bytes")
     }
-    let parsed = try RecoveryRequest(body)
-    let recovery = ServerRecovery(
-      store: MemberObjectStore(context, author: try writeOptions(.create).author),
-      audit: objectAudit(isDryRun: false), user: requester, authorizer: authorizer)
-    try enqueue(on: recovery.store, reserving: firstPlanBytes) { () async throws(APIError) in
-      self.respond(200, try await recovery.run(parsed).value.json)
-    }
+    return try RecoveryRequest(body)
   }
 
   func objectAudit(isDryRun: Bool) -> ObjectAudit? {

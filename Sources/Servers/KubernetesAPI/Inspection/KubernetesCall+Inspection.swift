@@ -15,6 +15,7 @@ extension KubernetesCall {
   func serve(_ endpoint: InspectionEndpoint) throws(APIError) {
     try authorize(endpoint.attributes(namespace: query["namespace"] ?? ""))
     if endpoint == .recover { return try serveRecovery() }
+    if endpoint == .undo { return try serveUndo() }
     if endpoint == .revoke { return try serveRevocation() }
     let objects = try authorizeEachObject()
     guard request.method == "GET" else {

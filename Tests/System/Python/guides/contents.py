@@ -18,7 +18,7 @@ PARTS = {"start": "start", "manifests": "manifests", "control-plane": "control_p
 # RunbookTests follows this page, with further slips.
 RUNBOOK = "operate/recover-a-cluster.md"
 # Scripts in ../node follow these pages, on real nodes.
-KUBEADM = {f"control-plane/{name}.md" for name in ("run-in-kubeadm", "move-from-etcd", "back-up-and-restore-kubeadm")}
+KUBEADM = {f"control-plane/{name}.md" for name in ("run-in-kubeadm", "move-from-etcd", "record-authors", "back-up-and-restore-kubeadm")}
 
 
 class Contents(unittest.TestCase):

@@ -11,9 +11,10 @@ import writer
 import yaml
 from cluster import UPGRADE_FLAGS, Cluster, keelson_etcd, keelson_image
 from manual import follow
-from processes import CommandError, create, get, kubectl, note, until
+from processes import CHECKOUT, CommandError, create, get, kubectl, note, run, until
 
 MOVE, RUN = "docs/control-plane/move-from-etcd.md", "docs/control-plane/run-in-kubeadm.md"
+AUTHORS = "docs/control-plane/record-authors.md"
 CERTIFICATES = "sha256sum /etc/kubernetes/pki/{etcd/{server,peer,healthcheck-client},apiserver-etcd-client}.crt"
 MANIFEST = "/etc/kubernetes/manifests/etcd.yaml"
 # Unlike keelsonctl, etcdctl does not see the history that kube-apiserver has compacted.
@@ -116,6 +117,25 @@ class Case(unittest.TestCase):
         self.assertEqual(get("configmap", "prices", "--namespace=shop")["data"], {"currency": "EUR"})
         note(f"undid a deletion from {minutes} minutes before")
 
+    def undo_helm(self):
+        """The history of each node names the user of a Helm command, and one undo restores the release."""
+        first, last = self.nodes[0], self.nodes[-1]
+        follow(first, AUTHORS, "Turn it on")
+        run("helm", "install", "web", CHECKOUT / "Tests/System/Charts/storefront", "--namespace=shop")
+        run("helm", "uninstall", "web", "--namespace=shop")
+
+        def operation(machine):
+            return json.loads(machine.run("keelsonctl kube history --since 15m --release web -n shop --people -o json"))["items"][-1]
+
+        uninstall = operation(first)
+        self.assertRegex(uninstall["summary"], r"^helm uninstall web: \d+ objects deleted$")
+        self.assertEqual({change["author"]["user"] for change in uninstall["changes"]}, {"kubernetes-admin"})
+        self.assertEqual(operation(last)["changes"], uninstall["changes"])
+        follow(first, AUTHORS, "See and undo a user's changes", varying=(r"(?<=helm uninstall web: )\d+",))
+        follow(last, AUTHORS, "See and undo a user's changes", 1, values={"1412-1431.5be0a7": uninstall["id"]})
+        self.assertEqual(json.loads(run("helm", "status", "web", "--namespace=shop", "-o", "json"))["info"]["status"], "deployed")
+        run("helm", "uninstall", "web", "--namespace=shop")
+
     def renew(self):
         for machine in self.nodes:
             before = machine.run(CERTIFICATES).splitlines()
@@ -142,9 +162,11 @@ class Case(unittest.TestCase):
         note(f"the API was down for {self.writer.longest_outage(start):.0f} s on the way back")
         self.check("moved back", self.cluster.etcd_image)
         self.assertEqual(self.configuration()["etcd"], {"local": {"dataDir": "/var/lib/etcd"}})
+        self.assertEqual(get("validatingwebhookconfigurations")["items"], [])
 
     def live_on_keelson(self, visitor):
         """Goes through a cluster's life. `visitor` is a node that joins and leaves, or one that leaves and joins."""
+        self.undo_helm()
         self.delete_prices()
         self.configure(etcd={"local": keelson_etcd(".1")["local"] | {"dataDir": "/var/lib/etcd"}})
         self.upgrade()
