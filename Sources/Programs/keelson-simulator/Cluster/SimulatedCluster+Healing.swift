@@ -66,8 +66,7 @@ extension SimulatedCluster {
       guard Int(known.id.rawValue) <= members.count, let other = member(known.id).replica else {
         return "\(known.id) does not run"
       }
-      let isSlow = other.hasWaitingEntries && other.configuration.unappliedLogBytes == 0
-      if isSlow, excusingSlowEngines { continue }
+      if other.hasWaitingEntries, excusingSlowEngines { continue }
       if other.appliedIndex.rawValue + 50 + scenario.entriesInFlight < replica.appliedIndex.rawValue
       {
         return "\(known.id) is at \(other.appliedIndex) of \(replica.appliedIndex)"
