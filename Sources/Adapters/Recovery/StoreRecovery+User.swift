@@ -6,18 +6,29 @@ extension StoreRecovery {
   /// How often an undo is planned after others have changed its objects.
   private static let userAttemptsMax = 8
 
-  /// Runs an undo with a user's own rights. The history must be a `VisibleHistory`.
+  /// Runs an undo with a user's own rights.
+  /// - Parameter visible: the part of the history that the user may read.
   /// - Parameter willCommit: called before the write.
-  package func undo(_ undo: UndoRequest, by client: UserUndo.Client, willCommit: () -> Void)
-    async throws -> RecoveryReport
-  {
-    var (goal, findings) = try await findWrites(undo, in: .history)
+  package func undo(
+    _ undo: UndoRequest, within visible: VisibleHistory, by client: UserUndo.Client,
+    willCommit: () -> Void
+  ) async throws -> RecoveryReport {
+    var own = StoreRecovery(request, in: store, history: visible, keys: keys, olderStates: "")
+    own.openBackups = openBackups
+    var (goal, findings) = try await own.findWrites(undo, in: .history)
+    let isNarrowed =
+      request.labelSelector != nil || request.objects.first?.resource != UndoRequest.allResources
+    for release in goal.recordedReleases where !isNarrowed {
+      let whole = try await self.goal(of: release, undo, in: findings.period)
+      goal.noteObjects(of: whole, outside: visible.scope)
+    }
     goal.overwrites = request.overwrites
     goal.allowed = request.allowedHarms
 
     for _ in 0..<Self.userAttemptsMax {
       var run = try await UserUndo(
-        towards: goal, in: store, history, by: client, isPreview: request.isDryRun)
+        towards: goal, in: store, history, showing: visible.scope, by: client,
+        isPreview: request.isDryRun)
       var report = try await report(on: run.plan, findings, expecting: request.expectedPlan)
       if request.isDryRun || report.refusal != nil { return report }
 
@@ -28,5 +39,18 @@ extension StoreRecovery {
       return report
     }
     throw SourceFailure("nothing was written, because others kept changing the objects; try again")
+  }
+
+  /// Returns what an administrator's undo of the same writes would do to a release.
+  private func goal(of release: ByteString, _ undo: UndoRequest, in period: RecoveryReport.Period?)
+    async throws -> RecoveryGoal
+  {
+    var whole = self
+    // The user's period starts no earlier than the namespace.
+    whole.request.moment = period.map { .revision($0.start) }
+    var selection = undo
+    selection.release = release
+    selection.exceptions = []
+    return try await whole.findWrites(selection, in: .history).0
   }
 }

@@ -58,7 +58,7 @@ package struct StoreRecovery {
     }
   }
 
-  let request: RecoveryRequest
+  var request: RecoveryRequest
   let keys: EncryptionKeys
   let store: any WritableObjectStore
   let history: DecryptedHistory

@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDependencies
 package import KeelsonDocuments
+internal import KeelsonKinds
 package import KeelsonPrimitives
 
 /// What a member keeps of an admission review: who is about to write, and how to know the write.
@@ -25,6 +26,8 @@ package struct AdmissionReview: Sendable {
   package let isDryRun: Bool
   let author: ChangeAuthor
   private let intent: Intent
+  /// Whether it is about a Secret that no part of the control plane creates or updates.
+  private let isLeftToUsers: Bool
 
   /// Returns nil unless the document is a request of `admission.k8s.io/v1` with an object and a user.
   package init?(_ document: Value) {
@@ -42,11 +45,20 @@ package struct AdmissionReview: Sendable {
     let revision = old.flatMap { Int64(String($0.string("metadata", "resourceVersion"))) }
     replaced = ReplacedVersion(
       key: Self.key(of: request["resource"] ?? .null, metadata), revision: Revision(revision ?? 0))
+    isLeftToUsers =
+      replaced.key.starts(with: ResourceType.secrets.prefix()) && old.map(Self.isUnmanaged) != false
     intent = isDryRun ? .nothing : Self.intent(from: old, to: new, request.string("subResource"))
   }
 
-  /// Whether no other request, observed or not, can make the same write.
-  var isUnique: Bool { if case .create = intent { true } else { false } }
+  /// Whether no other request, observed or not, can make a write that it explains.
+  func isUnique(for write: ObservedWrite) -> Bool {
+    if case (.create, .put) = (intent, write.change) { true } else { false }
+  }
+
+  /// Whether a write that it explains is known to be a user's. An encrypted one could have any content.
+  func vouches(for write: ObservedWrite) -> Bool {
+    if case .encryptedPut = write.change { isLeftToUsers } else { true }
+  }
 
   var mayBeStored: Bool { if case .nothing = intent { false } else { true } }
 
@@ -58,6 +70,7 @@ package struct AdmissionReview: Sendable {
     case (.delete(let former, _), .put(let object, _)): Self.deletionTimestamp(of: object) != former
     case (.update(_, let mayRemove), .removal), (.delete(_, let mayRemove), .removal): mayRemove
     case (.create, .removal), (.scale, .removal), (.nothing, _): false
+    case (_, .encryptedPut): true
     }
   }
 
@@ -90,6 +103,14 @@ package struct AdmissionReview: Sendable {
       return .update(ObjectDigest(new), mayRemove: mayRemove)
     case (nil, nil): return .nothing
     }
+  }
+
+  /// The garbage collector updates a Secret with owners or finalizers, and the token controller
+  /// one with a token.
+  private static func isUnmanaged(_ secret: Value) -> Bool {
+    secret.list("metadata", "ownerReferences").isEmpty
+      && secret.list("metadata", "finalizers").isEmpty
+      && secret.string("type") != "kubernetes.io/service-account-token"
   }
 
   /// A Scale omits zero.

@@ -30,6 +30,12 @@ package enum AuthorWebhook {
     "pods/ephemeralcontainers", "pods/resize",
   ]
 
+  /// The accounts of kube-controller-manager, as a regular expression.
+  private static let controllerAccounts: ByteString = [
+    ".*-controller", ".*-garbage-collector", ".*-ca-cert-publisher", ".*token-cleaner",
+    "bootstrap-signer", "cloud-provider", "horizontal-pod-autoscaler", "persistent-volume-binder",
+  ].joined(separator: "|")
+
   /// What leaves out the routine of a cluster, so that it neither waits for the webhook nor calls it.
   private static let conditions: [(name: ByteString, expression: ByteString)] = [
     (
@@ -48,14 +54,12 @@ package enum AuthorWebhook {
         ['system:apiserver', 'system:kube-controller-manager', 'system:kube-scheduler'])
       """
     ),
-    // kube-controller-manager requests tokens for its controllers that are bound to no pod.
+    // An add-on in kube-system has a pod, and a pipeline's account has another name.
     (
       "no-built-in-controllers",
       """
-      !(request.userInfo.username.startsWith('system:serviceaccount:kube-system:')
-        && has(request.userInfo.extra)
-        && 'authentication.kubernetes.io/credential-id' in request.userInfo.extra
-        && !('\(AdmissionReview.podField)' in request.userInfo.extra))
+      !(request.userInfo.username.matches('^system:serviceaccount:kube-system:(\(controllerAccounts))$')
+        && !(has(request.userInfo.extra) && '\(AdmissionReview.podField)' in request.userInfo.extra))
       """
     ),
   ]

@@ -18,6 +18,7 @@ package struct ObservedWrite {
   enum Change {
     case removal
     case put(Value, ObjectDigest)
+    case encryptedPut
   }
 
   let replaced: ReplacedVersion
@@ -27,5 +28,10 @@ package struct ObservedWrite {
   package init(replacing replaced: ReplacedVersion, by object: Value?) {
     self.replaced = replaced
     change = object.map { .put($0, ObjectDigest($0)) } ?? .removal
+  }
+
+  package init(encrypting replaced: ReplacedVersion) {
+    self.replaced = replaced
+    change = .encryptedPut
   }
 }

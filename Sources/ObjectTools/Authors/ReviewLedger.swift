@@ -87,7 +87,9 @@ package struct ReviewLedger: Sendable {
 
     // An old review may be that of a denied request, whose write the control plane now makes.
     let isFresh = now - newest.entry.time <= Self.validity
-    guard review.isUnique || isFresh && isComplete(at: now) else { return nil }
+    guard review.vouches(for: write),
+      review.isUnique(for: write) || isFresh && isComplete(at: now)
+    else { return nil }
 
     var rest = generations[newest.generation].entries[write.replaced, default: []]
     rest.remove(at: newest.index)

@@ -41,11 +41,14 @@ package final class AuthorObserver: Sendable {
       ledger.withLock({ $0?.awaitsWrite(to: replaced) }) == true, client.isOnThisMachine
     else { return nil }
 
-    // Without the content of an encrypted value, its review could be another request's.
-    let object = value.flatMap { StoredValue($0).object }
-    if value != nil, object == nil { return nil }
-
-    let write = ObservedWrite(replacing: replaced, by: object)
+    let write: ObservedWrite
+    switch value.map(StoredValue.init) {
+    case nil: write = ObservedWrite(replacing: replaced, by: nil)
+    case .encrypted?: write = ObservedWrite(encrypting: replaced)
+    case let stored?:
+      guard let object = stored.object else { return nil }
+      write = ObservedWrite(replacing: replaced, by: object)
+    }
     return ledger.withLock { $0?.author(of: write, at: now) }
   }
 

@@ -88,7 +88,9 @@ extension Outcome {
 
   private func loss(of key: Bytes, _ description: ByteString, _ origin: Bytes) -> RecoveryLoss {
     RecoveryLoss(
-      origin: origin, description: description,
+      origin: origin,
+      description: goal.visible?.covers(key) == false
+        ? "objects that you may not list" : description,
       isData: goal.table.type(ofKey: key)?.isClaimOrVolume == true,
       isControllerMade: goal.controllerMade.contains(key))
   }

@@ -33,6 +33,8 @@ package struct RecoveryGoal: Sendable {
   /// Whether `--force` is given.
   package var isForced = false
   var isUndo = false
+  /// The keys that a report may name; nil for all.
+  var visible: KeyScope?
   /// What the search has left out, or wants the user to know.
   package internal(set) var notices: [RecoveryNotice] = []
   /// The keys of encrypted objects that may belong among the targets.

@@ -16,6 +16,8 @@ package enum RecoveryNotice: Hashable, Sendable {
     case podKeepsVolume(ByteString)
     case gap(ByteString)
     case versionsNeedAdministrator(ByteString)
+    case beyondRights([ByteString])
+    case partOfHelmCommand(ByteString)
 
     case volumeMayBeErased(ByteString)
     case volumeIsGone(ByteString)
@@ -48,7 +50,7 @@ package enum RecoveryNotice: Hashable, Sendable {
   case awaitsFinalizers(ByteString)
   case applySetKeepsVersions(ByteString)
   case unselectedObjects([ByteString])
-  case writesWithoutAuthor(count: Int)
+  case writesWithoutAuthor([ByteString])
   case programWrites([ByteString])
   case irreversibleWrites([ByteString])
   case leftToControllers([ByteString])
@@ -127,10 +129,8 @@ package enum RecoveryNotice: Hashable, Sendable {
       "with your own rights, deleted objects return as new ones, with new UIDs and without their status"
     case .onlyVisibleObjects:
       "this undo covers only the objects in one namespace that you may list"
-    case .writesWithoutAuthor(let count):
-      "--author cannot select the changes of \(count) \(count == 1 ? "object" : "objects"), because "
-        + "their user is not recorded. A mirror records none. Behind a kube-apiserver, the "
-        + "command observe-authors starts the recording"
+    case .writesWithoutAuthor(let objects):
+      "--author cannot select the changes of \(objects.listed), because their user is not recorded"
     }
   }
 }
@@ -154,6 +154,11 @@ extension RecoveryNotice.Omission {
     case .versionsNeedAdministrator(let parent):
       "the apply set of \(parent) returns without its versions, so it has no rollback; an "
         + "administrator can recover it with them"
+    case .beyondRights(let objects):
+      "the Helm release also needs \(objects.listed), which you may not list; ask an administrator"
+    case .partOfHelmCommand(let release):
+      "this is only a part of a Helm command, whose other writes have no user or an earlier "
+        + "revision; undo its period with --release \(release)"
     case .noSelectedWrite(let object): "\(object) has no change that matches"
     case .unprovenEviction(let reason):
       "kube-controller-manager may still take the recovered objects for deleted, and delete their "

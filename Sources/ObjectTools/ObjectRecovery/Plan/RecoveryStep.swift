@@ -60,6 +60,11 @@ package struct RecoveryStep: Sendable {
   package var isCancellation: Bool {
     action == .overwrite && !isRevived && live?.isTerminating == true
   }
+  /// Whether the object of an undo has been created again as it was, as by a team's undo.
+  var isRecreated: Bool {
+    guard let earlier = reversal?.earlier, let liveObject else { return false }
+    return PastObject(earlier, of: type).isRecreated(as: liveObject)
+  }
   /// Whether it takes a deletion back, finished or not.
   var returns: Bool { isRevived || isCancellation }
   /// Whether it overwrites another object of its name, which controllers take for a deletion.
@@ -190,7 +195,7 @@ extension RecoveryStep {
       action = live == nil ? .create : .overwrite
     }
     guard let interference = reversal.interference, !overwrites else { return action }
-    return .conflict(interference)
+    return isRecreated ? .unchanged : .conflict(interference)
   }
 
   private func obstacle(_ goal: RecoveryGoal, _ state: LiveState, isHarmless: Bool)

@@ -29,8 +29,8 @@ struct AttributedWrite {
     case earlierDeletion(of: Bytes)
   }
 
-  let entry: WriteLog.Entry
-  let old: StoredRecord?
+  var entry: WriteLog.Entry
+  var old: StoredRecord?
   let type: ResourceType
   let kind: PastWrite.Kind
   /// Whether the selection includes its object, before the write or after it.

@@ -37,7 +37,7 @@ package struct UndoSearch {
         continue
       }
       hasSelection = true
-      addTarget(undoing: trail[first...], trails)
+      addTarget(undoing: trail[first...].joiningReturns(besides: isSelected), trails)
       if trail[first].isConsequence {
         dependents.insert(key)
         if goal.controllerMade.contains(key), followsSelectedCreation(trail[first], trails) {

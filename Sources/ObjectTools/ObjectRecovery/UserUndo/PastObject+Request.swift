@@ -32,14 +32,14 @@ extension PastObject {
     return object
   }
 
-  /// Whether a live object is what a creation from this one would store.
+  /// Whether a live object is what a creation from this one would store, and as good.
   func isRecreated(as live: PastObject) -> Bool {
     func content(_ object: PastObject) -> Value? {
       let uids = (object.metadata?.owners ?? []).map { ($0.uid, "" as ByteString) }
       return object.bodyOfCreation(successors: Dictionary(uids) { $1 })
     }
     return !live.record.isTerminating && live.metadata?.uid != metadata?.uid
-      && content(self) != nil && content(self) == content(live)
+      && needForIdentity == nil && content(self) != nil && content(self) == content(live)
   }
 
   /// Returns why it can only come back with its UID or its status, which no client can set.

@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonDocuments
+internal import KeelsonKinds
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonRequests
@@ -23,6 +24,8 @@ struct UserRequests {
 
   /// The UIDs of the objects that return, by their old ones.
   var successors: [ByteString: ByteString] = [:]
+  /// The steps that the plan has no order for, owners first.
+  var dependents: [Int] = []
   /// By the indexes of their steps.
   private(set) var written: [Int: StoredRecord] = [:]
   /// The names of the objects that were to return and do not, by their old UIDs.
@@ -61,7 +64,7 @@ struct UserRequests {
 
   /// Stages the steps in their order, and turns those that are refused into conflicts.
   mutating func stage(_ plan: inout RecoveryPlan) async throws -> Outcome {
-    for index in plan.order.transactions.flatMap(\.indexes) {
+    for index in order(of: plan) {
       let step = plan.steps[index]
       if step.changesStore {
         guard try await staged.record(step.key)?.modRevision == step.live?.modRevision else {
@@ -84,6 +87,17 @@ struct UserRequests {
       }
     }
     return .complete
+  }
+
+  /// The plan's order is made for writes without admission, where a binding needs no role.
+  private func order(of plan: RecoveryPlan) -> [Int] {
+    let planned = plan.order.transactions.flatMap(\.indexes)
+    let isBinding = { (index: Int) in
+      plan.steps[index].isWritten && plan.steps[index].type.isA(.roleBindings)
+    }
+
+    let all = planned + dependents
+    return all.filter { !isBinding($0) } + all.filter(isBinding)
   }
 
   private mutating func stage(_ step: RecoveryStep, at index: Int) async throws {

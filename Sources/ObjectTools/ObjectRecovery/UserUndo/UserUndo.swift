@@ -37,22 +37,25 @@ package struct UserUndo {
   private var written: [Int: StoredRecord] = [:]
 
   /// Plans the undo, and admits its writes. It writes nothing.
-  /// - Parameter goal: it must have been found in `history`.
-  /// - Parameter history: what the user may read of the store's, decrypted.
+  /// - Parameter goal: it must have been found in the history of `visible`.
+  /// - Parameter history: all of the store's, decrypted, so that no loss goes unnoticed.
   /// - Parameter isPreview: whether webhooks are told that nothing will be stored.
   package init(
     towards goal: RecoveryGoal, in store: any WritableObjectStore, _ history: any RecordHistory,
-    by client: Client, isPreview: Bool
+    showing visible: KeyScope, by client: Client, isPreview: Bool
   ) async throws {
     self.store = store
-    let own = goal.forUser
+    var own = goal.forUser
+    own.visible = visible
     let live = try await LiveState(for: own, in: store, history) { _ in false }
     plan = RecoveryPlan(from: live, to: own)
     let successors = plan.skipRecreatedObjects()
+    let dependents = plan.addDependents(of: successors.keys)
 
     while true {
       var requests = try UserRequests(over: store, by: client, own.table, isPreview: isPreview)
       requests.successors = successors
+      requests.dependents = dependents
       let outcome = try await requests.stage(&plan)
       if outcome == .halfStaged { continue }
 
@@ -61,6 +64,10 @@ package struct UserUndo {
       break
     }
     plan.notices = notices(of: goal)
+    // The diff shows what admission has made of each object.
+    for (index, record) in written {
+      plan.steps[index].object.record.value = record.value
+    }
   }
 
   /// Commits all writes at once. Returns false if others have changed what they depend on.
@@ -85,7 +92,7 @@ package struct UserUndo {
   }
 
   /// The plan's own notices are about the identities of objects, or name what the user may not read.
-  /// Only its losses come from the visible history.
+  /// Only its losses are limited to the visible keys.
   private func notices(of goal: RecoveryGoal) -> [RecoveryNotice] {
     var notices = goal.notices
     if plan.steps.contains(where: \.endsLiveObject) {
@@ -124,13 +131,34 @@ extension RecoveryPlan {
   /// Leaves the objects that an earlier undo has created again, and returns their UIDs by the old ones.
   fileprivate mutating func skipRecreatedObjects() -> [ByteString: ByteString] {
     var successors: [ByteString: ByteString] = [:]
-    for (index, step) in steps.enumerated() {
-      guard let earlier = step.reversal?.earlier.map({ PastObject($0, of: step.type) }),
-        let live = step.liveObject, earlier.isRecreated(as: live)
-      else { continue }
+    for (index, step) in steps.enumerated() where step.isRecreated {
       steps[index].action = .unchanged
-      successors[earlier.metadata?.uid ?? ""] = live.metadata?.uid
+      successors[step.reversal?.earlier?.uid ?? ""] = step.live?.uid
     }
     return successors
+  }
+
+  /// Takes in the objects that it has rejected because it knows their owners only by the old UIDs.
+  /// Returns their steps, owners first.
+  fileprivate mutating func addDependents(of uids: some Sequence<ByteString>) -> [Int] {
+    var returning = Set(uids)
+    var added: [Int] = []
+    while case let next = steps.indices.filter({ steps[$0].lacksOwner(among: returning) }),
+      !next.isEmpty
+    {
+      for index in next {
+        steps[index].action = .create
+        returning.insert(steps[index].object.metadata?.uid ?? "")
+      }
+      added += next
+    }
+    return added
+  }
+}
+
+extension RecoveryStep {
+  fileprivate func lacksOwner(among uids: Set<ByteString>) -> Bool {
+    guard case .conflict(.ownerIsGone) = action, live == nil else { return false }
+    return object.metadata?.owners.contains { uids.contains($0.uid) } == true
   }
 }

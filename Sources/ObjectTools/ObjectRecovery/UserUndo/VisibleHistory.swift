@@ -5,7 +5,7 @@ package import KeelsonStoredObjects
 /// The part of a history that a user may read. What is derived from it cannot show anything else.
 package struct VisibleHistory: RecordHistory {
   private let base: any RecordHistory
-  private let scope: KeyScope
+  package let scope: KeyScope
   /// The history seems to begin with the state at this revision.
   private let first: Revision
 

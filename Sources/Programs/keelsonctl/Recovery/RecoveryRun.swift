@@ -90,7 +90,13 @@ struct RecoveryRun {
   private func namespace(ofOwnUndo request: RecoveryRequest, in member: APISource) async throws
     -> String?
   {
-    guard let undo = request.undo, try await member.deniesHistory("recover") else { return nil }
+    guard try await member.deniesHistory("recover") else { return nil }
+    guard let undo = request.undo else {
+      try await member.requireKeelson(for: "recover", after: 403)
+      throw Failure(
+        .error, "recover is forbidden: it needs the verb recover on history.keelson.dev",
+        advice: "With your own rights, use undo, as in 'undo configmap/NAME --since 15m'.")
+    }
     if needsAllNamespaces {
       throw Failure(
         .error, "an undo in all namespaces needs the verb recover on history",

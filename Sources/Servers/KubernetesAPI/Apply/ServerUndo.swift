@@ -45,7 +45,7 @@ struct ServerUndo: Sendable {
 
   private func run(_ undo: UndoRequest, _ request: RecoveryRequest) async throws -> RecoveryReport {
     var recovery = StoreRecovery(
-      request, in: store, history: try visibleHistory(),
+      request, in: store, history: MemberHistory(store: store),
       keys: store.context.store.encryption.keys ?? .none, olderStates: "")
     recovery.openBackups = { throw SourceFailure(Self.backupsRefusal) }
 
@@ -60,7 +60,9 @@ struct ServerUndo: Sendable {
     } stamp: {
       .now
     }
-    return try await recovery.undo(undo, by: client) { store.memory.stopRefusing() }
+    return try await recovery.undo(undo, within: visibleHistory(), by: client) {
+      store.memory.stopRefusing()
+    }
   }
 
   /// Returns the history of the collections that the user may list, since the namespace's creation.

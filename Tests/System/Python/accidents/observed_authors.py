@@ -262,6 +262,16 @@ class OneMember(Observed):
         self.assertEqual(json.loads(helm("ann", "status", "web", "-o", "json"))["info"]["status"], "deployed")
         self.assertEqual(node.client().status(path("configmaps", "shop") + "/notes"), 404)
 
+        # A stall takes the author from a part of a command.
+        node.member.child.send_signal(signal.SIGSTOP)
+        time.sleep(1.5)
+        node.member.child.send_signal(signal.SIGCONT)
+        start = node.client("dai").create(path("configmaps", "shop"), {"metadata": {"name": "part", "annotations": {"meta.helm.sh/release-name": "web"}}})
+        node.client("dai").must("PATCH", path("services", "shop") + "/web?fieldManager=helm", {"metadata": {"labels": {"part": "yes"}}})
+        with self.assertRaisesRegex(AssertionError, "only a part of a Helm command"):
+            node.control("kube", "undo", f"--revision={int(start['metadata']['resourceVersion']) - 1}", "--author=dai", "--dry-run")
+        node.observe(self.ca)
+
     def check_operator(self, node):
         """The deletion of a person's object is no accident if a pod has made it."""
         admin = node.client()
@@ -279,12 +289,22 @@ class OneMember(Observed):
         self.assertIn("pruned in default look like a program's", node.control("kube", "undo", f"--revision={revision}", "-n", "default", "--yes"))
         self.assertEqual([admin.status(f"{MAPS}/{name}") for name in ("pruned", "mistake")], [404, 404])
 
-    def test_encrypted_content_names_no_author(self):
-        (node,) = self.start_nodes(1, encryption(self.folder / "keys", ["configmaps"], "a", reads_plain=True))
+    def test_of_encrypted_objects_only_plain_secrets_get_an_author(self):
+        (node,) = self.start_nodes(1, encryption(self.folder / "keys", ["configmaps", "secrets"], "a", reads_plain=True))
         node.observe(self.ca)
-        node.client("bob").create(MAPS, named("secret"))
-        node.client("cem").must("DELETE", MAPS + "/secret")
-        self.assertEqual([observed_user(change) for change in node.changes("configmaps", "-n", "default")], [None, "cem"])
+        admin = node.client()
+        admin.create(path("serviceaccounts", "kube-system"), named("ci"))
+        admin.create("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", named(
+            "ci", roleRef={"kind": "ClusterRole", "name": "cluster-admin"},
+            subjects=[{"kind": "ServiceAccount", "namespace": "kube-system", "name": "ci"}]))
+        pipeline = node.client(token=admin.token_of("ci", "kube-system"))
+
+        for resource, users in ("configmaps", [None, None]), ("secrets", ["bob", "cem"]):
+            node.client("bob").create(path(resource, "default"), named("a"))
+            node.client("cem").must("PATCH", path(resource, "default") + "/a", {"metadata": {"labels": {"a": "b"}}})
+            pipeline.must("DELETE", path(resource, "default") + "/a")
+            self.assertEqual(
+                [observed_user(change) for change in node.changes(resource, "-n", "default")], [*users, "system:serviceaccount:kube-system:ci"])
 
 
 class ThreeMembers(Observed):

@@ -118,6 +118,50 @@ class Accidents(Team):
             self.assertIn(line, output)
         self.assertEqual([item["metadata"]["name"] for item in self.ann.get(core("secrets", "shop"))["items"]], ["one"])
 
+    def test_undos_build_on_each_other(self):
+        owner = self.ann.create(core("configmaps", "shop"), named("owner", data={"a": "1"}))
+        reference = {"apiVersion": "v1", "kind": "ConfigMap", "name": "owner", "uid": owner["metadata"]["uid"]}
+        self.ann.create(core("secrets", "shop"), {"metadata": {"name": "child", "ownerReferences": [reference]}})
+        before_patch = self.period()
+        patched = self.ann.must("PATCH", core("configmaps/owner", "shop"), {"data": {"a": "2"}})["metadata"]["resourceVersion"]
+        self.ann.must("DELETE", core("configmaps/owner", "shop"))
+        until(lambda: self.ann.status(core("secrets/child", "shop")) == 404, "the garbage collector")
+        deletion = f"--revision={patched}", self.period().replace("--", "--until-")
+
+        self.undo(*deletion, "--except=secret/child", "--yes")
+        uid = self.ann.get(core("configmaps/owner", "shop"))["metadata"]["uid"]
+        self.undo(*deletion, "--yes")
+        self.assertEqual(self.ann.get(core("secrets/child", "shop"))["metadata"]["ownerReferences"], [reference | {"uid": uid}])
+        self.assertIn("2 already as before", self.cluster.ctl("kube", "undo", *deletion, "--yes"))
+
+        self.undo(before_patch, f"--until-revision={patched}", "--yes")
+        back = self.ann.get(core("configmaps/owner", "shop"))
+        self.assertEqual((back["metadata"]["uid"], back["data"]), (uid, {"a": "1"}))
+
+    def test_hidden_objects_are_neither_lost_nor_passed_over(self):
+        period = self.period()
+        owner = self.ann.create(core("configmaps", "shop"), named("owner"))
+        end = self.period().replace("--", "--until-")
+        reference = {"apiVersion": "v1", "kind": "ConfigMap", "name": "owner", "uid": owner["metadata"]["uid"]}
+        self.cluster.create(rbac("roles", "shop"), {"metadata": {"name": "hidden", "ownerReferences": [reference]}})
+        output = self.undo(period, end, "--yes", code=1)
+        self.assertIn("would also delete objects that you may not list", output)
+        self.assertNotIn("hidden", output)
+
+        marks = {"annotations": {"meta.helm.sh/release-name": "web"}}
+        objects = {
+            core("secrets", "shop"): named("sh.helm.release.v1.web.v1"), rbac("roles", "shop"): {"metadata": {"name": "web"} | marks},
+            rbac("rolebindings", "shop"): binding("web", "web", "bob", kind="Role") | {"metadata": {"name": "web"} | marks}}
+        for url, body in objects.items():
+            self.cluster.create(url, body)
+        period = self.period()
+        for url, body in objects.items():
+            self.cluster.must("DELETE", f"{url}/{body['metadata']['name']}")
+        self.assertRegex(self.undo(period, "--dry-run", code=1), r"also needs .*role.rbac.authorization.k8s.io/web")
+        self.cluster.create(rbac("rolebindings", "shop"), binding("admin", "admin", "ann"))
+        self.undo(period, "--release=web", "--yes")
+        self.assertEqual(self.ann.status(rbac("rolebindings/web", "shop")), 200)
+
     def test_a_budget_refuses_the_whole(self):
         self.ann.create(core("configmaps", "shop"), named("large", data={"a": "x" * 200_000}))
         period = self.period()
