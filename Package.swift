@@ -399,6 +399,12 @@ let package = Package(
         protobuf,
       ]),
 
+    module(
+      "Backups/EtcdRescue",
+      [
+        "APIMachinery", "Access", "Documents", "Engine", "EtcdReplay", "Kinds", "MVCC", "Member",
+        "Primitives", "ReplicaCore", "Serialization", "SnapshotFile",
+      ]),
     // Libraries: the products that other packages import.
     module(
       "Libraries/KeelsonClient",
@@ -683,7 +689,7 @@ let package = Package(
         "ObjectQueries", "ObjectSources", "PodBootstrap", "Operations", "Primitives", "Recovery",
         "ReplicaCore", "Replication", "Requests", "S3", "Serialization", "ServiceRecords",
         "SnapshotFile", "SnapshotInput", "SourceClients", "StoreMigration", "StoredObjects",
-        "TakeoverPreflight", "URLs", "Admission", "Controllers", "Kinds", protobuf,
+        "TakeoverPreflight", "URLs", "Admission", "Controllers", "Kinds", "EtcdRescue", protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], settings: unoptimized),
     program(
@@ -772,6 +778,7 @@ let package = Package(
     tests("Store/MVCC", ["MVCC", "Engine", "Memory", "Primitives"]),
     tests("Security/Certificates", ["Certificates", "Primitives"]),
     tests("Store/SnapshotFile", ["SnapshotFile", "Primitives", "TestPeers", "ProcessHarness"]),
+    tests("Backups/EtcdRescue", ["EtcdRescue", "Primitives", "SnapshotFile"]),
     tests(
       "Backups/EtcdReplay",
       [
@@ -888,7 +895,7 @@ let package = Package(
         "CEL", "EtcdAPI", "EtcdProtocol", "Environment", "HTTPServer", "HTTPTransport", "MVCC",
         "PeerTransport",
         "Primitives", "Raft", "ReplicaCore", "Simulation", "SnapshotFile", "WriteAheadLog",
-        "Documents", "Serialization", protobuf,
+        "Documents", "EtcdRescue", "Serialization", protobuf,
       ]),
       path: "Fuzzing/FuzzEntries", swiftSettings: strict),
     tests("House/Fuzz", ["FuzzEntries", "Primitives", "keelsonctl"]),

@@ -29,6 +29,8 @@ public enum FuzzEntry: String, CaseIterable, Sendable {
   case logSegment = "log-segment"
   /// Snapshot files.
   case snapshot
+  /// The damaged database and log of an etcd.
+  case rescue
   /// Manifests, YAML and JSON.
   case yaml
   /// Frames of the peer protocol.
@@ -51,6 +53,7 @@ public enum FuzzEntry: String, CaseIterable, Sendable {
     case .commands: Self.runCommand(bytes)
     case .logSegment: fuzzLogSegment(bytes)
     case .snapshot: fuzzSnapshot(bytes)
+    case .rescue: RescueSeeds.run(bytes)
     case .peerFrame: PeerSeeds.runFrame(bytes)
     case .peerState: PeerSeeds.runState(bytes)
     case .yaml: fuzzYAML(bytes)
@@ -72,6 +75,7 @@ public enum FuzzEntry: String, CaseIterable, Sendable {
     case .snapshot: SnapshotSeeds.all
     case .peerFrame: PeerSeeds.frames
     case .peerState: PeerSeeds.states
+    case .rescue: RescueSeeds.all
     case .yaml: ManifestSeeds.all
     case .protobufObject: ObjectSeeds.all
     case .expression: ExpressionSeeds.all

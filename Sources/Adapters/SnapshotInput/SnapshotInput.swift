@@ -35,6 +35,7 @@ package struct SnapshotInput {
 
   /// The name for messages, without the options of a URL.
   package let name: String
+  private let isDirectory: Bool
   private let content: Content
 
   /// The inputs, for the help of commands.
@@ -56,8 +57,9 @@ package struct SnapshotInput {
     name =
       given == "-"
       ? "standard input" : Self.isPath(given) ? given : String(given.prefix { $0 != "?" })
-    content = try Self.naming(name) {
-      if Self.isPath(given), Directory.names(in: given) != nil {
+    isDirectory = Self.isPath(given) && Directory.names(in: given) != nil
+    content = try Self.naming(name, isDirectory: isDirectory) { [isDirectory] in
+      if isDirectory {
         return .directory(try Self.directory(given, options))
       }
       return try Unpacker(options).content(of: Self.bytes(of: given))
@@ -127,17 +129,18 @@ package struct SnapshotInput {
 
   /// Runs `body`, and starts the description of its error with the input's name.
   package func naming<Result>(_ body: () throws -> Result) throws(Failure) -> Result {
-    try Self.naming(name, body)
+    try Self.naming(name, isDirectory: isDirectory, body)
   }
 
-  private static func naming<Result>(_ name: String, _ body: () throws -> Result) throws(Failure)
+  private static func naming<Result>(_ name: String, isDirectory: Bool, _ body: () throws -> Result)
+    throws(Failure)
     -> Result
   {
     do {
       return try body()
     } catch {
       // Errors of the system and of S3 name the file themselves.
-      let cause = "\(error)"
+      let cause = "\(error)" + (isDirectory ? error.rescueAdvice(for: name) : "")
       throw Failure(description: cause.hasPrefix(name + ":") ? cause : "\(name): \(cause)")
     }
   }

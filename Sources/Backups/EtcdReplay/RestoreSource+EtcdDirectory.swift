@@ -23,7 +23,7 @@ extension RestoreSource {
   ) {
     replay = { body in
       try forEachRequest { key, data in
-        guard let request = try? InternalRequest(decoding: data, hash: Self.hash) else {
+        guard let request = try? InternalRequest(decoding: data) else {
           let index = key.reduce(0 as UInt64) { $0 << 8 | UInt64($1) }
           throw SnapshotError.corrupt(
             detail: "entry \(index) of the log holds no request that etcd 3.4 to 3.7 writes")
@@ -32,6 +32,13 @@ extension RestoreSource {
         return true
       }
     }
+  }
+}
+
+extension InternalRequest {
+  /// Decodes the data of a log entry, and hashes a plain password with a random salt.
+  package init(decoding data: Bytes) throws(DecodingError) {
+    try self.init(decoding: data, hash: Self.hash)
   }
 
   private static func hash(_ password: Bytes) throws(DecodingError) -> Bytes {

@@ -33,7 +33,7 @@ struct Keelsonctl: AsyncParsableCommand {
       CommandGroup(
         name: "Backup",
         subcommands: [
-          BackupCommand.self, Snapshot.self, MigrateFrom.self, MakeMirror.self,
+          BackupCommand.self, Snapshot.self, RescueCommand.self, MigrateFrom.self, MakeMirror.self,
         ]),
       CommandGroup(
         name: "Authentication",

@@ -33,17 +33,7 @@ public struct PinnedState {
     state.leases = try view.leases().map {
       SnapshotLease(id: $0.id, timeToLive: $0.seconds, remaining: $0.remainingSeconds)
     }
-
-    let access = try AccessTable.load(view.engine)
-    // A store that never had users stores no auth revision.
-    state.isAuthEnabled = access.isEnabled
-    state.authRevision = access.revision > .first ? access.revision.rawValue : 0
-    state.users = access.userNames.compactMap(access.user).map {
-      SnapshotAuthEntry(name: $0.name.bytes, encoded: AccessCodec.encode($0))
-    }
-    state.roles = access.roleNames.compactMap(access.role).map {
-      SnapshotAuthEntry(name: $0.name.bytes, encoded: AccessCodec.encode($0))
-    }
+    state.store(try AccessTable.load(view.engine))
   }
 
   /// Returns the writer of a snapshot file with these records. It scans the size of each.

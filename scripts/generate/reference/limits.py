@@ -14,6 +14,7 @@ TITLES = {
     "ObjectLimits": "Webhooks and audit events", "WorkLimits": "The work of a request", "ExpressionLimits": "CEL expressions",
     "CRDLimits": "CRDs", "ProxyLimits": "Proxied requests", "ApplyLimits": "Atomic applies", "RecoveryLimits": "Undo and recovery",
     "OperationLimits": "Operations in the history", "AuthorLimits": "Authors behind a kube-apiserver",
+    "RescueLimits": "The rescue of an etcd",
     "ReviewLimits": "The access review", "EncryptionLimits": "Encryption at rest", "MemberLimits": "The member",
     "ReplicaLimits": "The write path and storage budgets", "StoreLimits": "The store", "RaftLimits": "Raft", "LogLimits": "The Raft log",
     "PeerLimits": "Peers", "SnapshotLimits": "Snapshot files", "ArchiveLimits": "Backups"}

@@ -88,7 +88,9 @@ final class Takeover: Sendable {
         path: isFenced ? directory.etcdPath : directory.path,
         separateLog: isFenced ? nil : settings.member.logDirectory)
     } catch {
-      throw FlagError(description: "cannot take over etcd's data in \(directory.path): \(error)")
+      let advice = error.rescueAdvice(for: isFenced ? directory.etcdPath : directory.path)
+      throw FlagError(
+        description: "cannot take over etcd's data in \(directory.path): \(error)\(advice)")
     }
     var machine = TakeoverMachine(
       member: etcd.member, list: etcd.voters(at: settings.member.newestLevel),

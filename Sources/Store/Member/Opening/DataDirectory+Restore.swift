@@ -250,22 +250,6 @@ extension DataDirectory {
   }
 }
 
-extension AccessState {
-  /// Decodes the users and roles of a snapshot file. If auth was never used, the auth revision starts at 1.
-  fileprivate init(_ state: SnapshotState) throws(MemberError) {
-    do throws(DecodingError) {
-      var (users, roles): ([User], [Role]) = ([], [])
-      for entry in state.users { users.append(try AccessCodec.user(entry.encoded)) }
-      for entry in state.roles { roles.append(try AccessCodec.role(entry.encoded)) }
-      self.init(
-        isEnabled: state.isAuthEnabled, revision: AuthRevision(max(1, state.authRevision)),
-        users: users, roles: roles)
-    } catch {
-      throw .damaged(reason: "the snapshot's users and roles cannot be read")
-    }
-  }
-}
-
 /// Validates the records of a snapshot, one after another.
 private struct RecordOrder {
   private(set) var last = SubRevision(main: .zero, sub: 0)

@@ -3,9 +3,15 @@ internal import KeelsonPrimitives
 /// A page of a bbolt file, including its overflow pages. Every access is bounds-checked.
 struct BoltPage {
   struct Element {
-    var flags: UInt32
-    var key: Bytes
-    var value: Bytes
+    /// Where it is. The page of an inline bucket has the number 0.
+    let page: UInt64
+    let index: UInt16
+    var flags: UInt32 = 0
+    var key: Bytes = []
+    /// In a leaf.
+    var value: Bytes = []
+    /// In a branch: the page whose first key is `key`.
+    var child: UInt64 = 0
   }
 
   let number: UInt64
@@ -31,48 +37,48 @@ struct BoltPage {
   var isLeaf: Bool { flags == Bolt.PageFlags.leaf }
   var isBranch: Bool { flags == Bolt.PageFlags.branch }
 
-  func element(_ index: Int) throws(SnapshotError) -> Element {
-    let start = Bolt.headerBytes + index * Bolt.elementBytes
-    var reader = try elementReader(start)
-    guard let flags = try? reader.readLittleEndian(as: UInt32.self),
-      let position = try? reader.readLittleEndian(as: UInt32.self),
-      let keyCount = try? reader.readLittleEndian(as: UInt32.self),
-      let valueCount = try? reader.readLittleEndian(as: UInt32.self)
-    else { throw outOfBounds(index) }
-    let key = start + Int(position)
-    let value = key + Int(keyCount)
-    guard keyCount > 0, value + Int(valueCount) <= bytes.count else { throw outOfBounds(index) }
-    return Element(
-      flags: flags, key: Bytes(bytes[key..<value]),
-      value: Bytes(bytes[value..<value + Int(valueCount)]))
+  /// Returns the elements of a leaf or a branch.
+  ///
+  /// bbolt writes keys in order, and without gaps behind the elements. So this also finds a wrong count.
+  func elements() throws(SnapshotError) -> [Element] {
+    var elements: [Element] = []
+    var position = Bolt.headerBytes + count * Bolt.elementBytes
+    guard position <= bytes.count else { throw damage("its \(count) elements do not fit") }
+    elements.reserveCapacity(count)
+
+    for index in 0..<count {
+      let start = Bolt.headerBytes + index * Bolt.elementBytes
+      let fields = (0..<4).map { word(at: start + 4 * $0) }
+      let (offset, keyCount) = isLeaf ? (fields[1], fields[2]) : (fields[0], fields[1])
+      let valueStart = position + keyCount
+      let end = valueStart + (isLeaf ? fields[3] : 0)
+      guard start + offset == position, keyCount > 0, end <= bytes.count else {
+        throw damage("element \(index) lies outside")
+      }
+
+      var element = Element(page: number, index: UInt16(index))
+      element.key = Bytes(bytes[position..<valueStart])
+      if isLeaf {
+        element.flags = UInt32(fields[0])
+        element.value = Bytes(bytes[valueStart..<end])
+      } else {
+        element.child = UInt64(fields[2]) | UInt64(fields[3]) << 32
+      }
+      if let last = elements.last, !isOrdered(last.key, before: element.key) {
+        throw damage("keys are out of order")
+      }
+      elements.append(element)
+      position = end
+    }
+    return elements
   }
 
-  /// Returns the child page at an index of a branch.
-  func child(_ index: Int) throws(SnapshotError) -> UInt64 {
-    var reader = try elementReader(Bolt.headerBytes + index * Bolt.elementBytes)
-    guard (try? reader.readRange(8)) != nil,
-      let child = try? reader.readLittleEndian(as: UInt64.self)
-    else { throw outOfBounds(index) }
-    return child
+  private func word(at offset: Int) -> Int {
+    Int(bytes[offset]) | Int(bytes[offset + 1]) << 8 | Int(bytes[offset + 2]) << 16
+      | Int(bytes[offset + 3]) << 24
   }
 
-  /// Returns the first key below the child at an index of a branch.
-  func childKey(_ index: Int) throws(SnapshotError) -> Bytes {
-    let start = Bolt.headerBytes + index * Bolt.elementBytes
-    var reader = try elementReader(start)
-    guard let position = try? reader.readLittleEndian(as: UInt32.self),
-      let count = try? reader.readLittleEndian(as: UInt32.self),
-      start + Int(position) + Int(count) <= bytes.count
-    else { throw outOfBounds(index) }
-    return Bytes(bytes[(start + Int(position))...].prefix(Int(count)))
-  }
-
-  private func elementReader(_ start: Int) throws(SnapshotError) -> ByteReader {
-    guard start + Bolt.elementBytes <= bytes.count else { throw outOfBounds(0) }
-    return ByteReader(bytes, in: start..<start + Bolt.elementBytes)
-  }
-
-  private func outOfBounds(_ index: Int) -> SnapshotError {
-    .corrupt(detail: "page \(number): element \(index) lies outside")
+  private func damage(_ detail: String) -> SnapshotError {
+    .corrupt(detail: "page \(number): \(detail)")
   }
 }

@@ -10,7 +10,7 @@ public struct BoltReader {
   /// The maximum depth of a tree, far more than any valid file needs.
   static let deepestTree = 32
 
-  private let access: any RandomAccess
+  let access: any RandomAccess
   private let meta: BoltMeta
 
   /// The database size as etcd's tools print it: the high-water mark in bytes.
@@ -31,6 +31,15 @@ public struct BoltReader {
       throw .corrupt(
         detail: "\(meta.highWater) pages of \(meta.pageSize) bytes in \(access.byteCount) bytes")
     }
+  }
+
+  /// Reads whatever pages a file has, without trusting its meta pages.
+  init(salvaging access: any RandomAccess, pageSize: Int) {
+    self.access = access
+    var meta = BoltMeta(
+      rootPage: 0, highWater: UInt64(access.byteCount) / UInt64(pageSize), transaction: 0)
+    meta.pageSize = pageSize
+    self.meta = meta
   }
 
   public func bucketNames() throws -> [Bytes] {
@@ -60,9 +69,11 @@ public struct BoltReader {
   }
 
   /// Calls `body` with the name and root bucket value of each bucket, in order.
-  func forEachBucket(_ body: (_ name: Bytes, _ value: Bytes) throws -> Bool) throws {
+  func forEachBucket(
+    below root: UInt64? = nil, _ body: (_ name: Bytes, _ value: Bytes) throws -> Bool
+  ) throws {
     var walk = BoltWalk(reader: self, label: "(root)")
-    _ = try walk.visit(meta.rootPage) { element in
+    _ = try walk.visit(root ?? meta.rootPage) { element in
       guard element.flags == Bolt.bucketElement else {
         throw SnapshotError.corrupt(detail: "a key outside any bucket")
       }
@@ -76,23 +87,12 @@ public struct BoltReader {
     _ body: (Bytes, Bytes) throws -> Bool
   ) throws {
     let label = String(decoding: name, as: UTF8.self)
-    var reader = ByteReader(value)
-    guard let root = try? reader.readLittleEndian(as: UInt64.self),
-      (try? reader.readLittleEndian(as: UInt64.self)) != nil
-    else {
-      throw SnapshotError.corrupt(detail: "bucket \(label): \(value.count) bytes describe it")
-    }
     var walk = BoltWalk(reader: self, label: label, start: start)
-    let pass = { (element: BoltPage.Element) throws -> Bool in
+    try walk.visit(bucket: value) { element in
       guard element.flags == 0 else {
         throw SnapshotError.unsupported(detail: "bucket \(label) has a bucket inside")
       }
       return try body(element.key, element.value)
-    }
-    if root == 0 {
-      _ = try walk.visitInline(Bytes(value[reader.position...]), pass)
-    } else {
-      _ = try walk.visit(root, pass)
     }
   }
 
@@ -116,10 +116,12 @@ public struct BoltReader {
     return page
   }
 
-  /// The upper bound on the pages that a traversal without cycles can visit.
   var pageCount: UInt64 { meta.highWater }
 
-  private static func metas(_ access: any RandomAccess) throws(SnapshotError) -> [BoltMeta] {
+  /// The bound on the pages that a traversal visits. A branch can name pages that were cut off.
+  var visitsMax: UInt64 { 4 * pageCount + UInt64(UInt16.max) }
+
+  static func metas(_ access: any RandomAccess) throws(SnapshotError) -> [BoltMeta] {
     var metas: [BoltMeta] = []
     let length = Bolt.headerBytes + Bolt.metaBytes
     guard access.byteCount >= Int64(length) else { return [] }
@@ -132,78 +134,5 @@ public struct BoltReader {
       if let second, second.pageSize == size { metas.append(second) }
     }
     return metas
-  }
-}
-
-/// An in-order traversal of one tree.
-struct BoltWalk {
-  private let reader: BoltReader
-  private let label: String
-  /// The key before which pages are skipped. Empty once the first leaf is reached.
-  private var start: Bytes
-  private var lastKey: Bytes?
-  private var visited: UInt64 = 0
-
-  init(reader: BoltReader, label: String, start: Bytes = []) {
-    self.start = start
-    self.reader = reader
-    self.label = label
-  }
-
-  /// Calls `body` with every element below a page. Returns false if `body` stopped the traversal by returning false.
-  ///
-  /// Keys must ascend, and no more pages may be visited than the file has. This detects cycles and shared pages.
-  mutating func visit(
-    _ number: UInt64, depth: Int = 0, _ body: (BoltPage.Element) throws -> Bool
-  ) throws -> Bool {
-    visited += 1
-    guard depth < BoltReader.deepestTree, visited <= reader.pageCount else {
-      throw SnapshotError.corrupt(detail: "bucket \(label): the tree has a cycle")
-    }
-    let page = try reader.page(number)
-    if page.isLeaf {
-      start = []
-      return try visitElements(page, body)
-    }
-    guard page.isBranch, page.count > 0 else {
-      throw SnapshotError.corrupt(
-        detail:
-          "bucket \(label): page \(number) has the kind \(page.flags) and \(page.count) elements")
-    }
-    var first = 0
-    while !start.isEmpty, first + 1 < page.count,
-      try !isOrdered(start, before: page.childKey(first + 1))
-    {
-      first += 1
-    }
-    for child in first..<page.count where try !visit(page.child(child), depth: depth + 1, body) {
-      return false
-    }
-    return true
-  }
-
-  /// Calls `body` with each element of an inline bucket.
-  mutating func visitInline(
-    _ bytes: Bytes, _ body: (BoltPage.Element) throws -> Bool
-  ) throws -> Bool {
-    let page = try BoltPage(bytes)
-    guard page.isLeaf, page.overflow == 0 else {
-      throw SnapshotError.corrupt(detail: "bucket \(label): an inline page that is no leaf")
-    }
-    return try visitElements(page, body)
-  }
-
-  private mutating func visitElements(
-    _ page: BoltPage, _ body: (BoltPage.Element) throws -> Bool
-  ) throws -> Bool {
-    for index in 0..<page.count {
-      let element = try page.element(index)
-      if let lastKey, !isOrdered(lastKey, before: element.key) {
-        throw SnapshotError.corrupt(detail: "bucket \(label): keys are out of order")
-      }
-      lastKey = element.key
-      if try !body(element) { return false }
-    }
-    return true
   }
 }

@@ -40,6 +40,9 @@ public struct EtcdDirectory {
   public init(path: String, walPath: String? = nil) throws(SnapshotError) {
     let snapPath = path + "/member/snap"
     let marks = try EtcdSnapshotMark.all(in: snapPath)
+    guard try Self.names(in: snapPath).contains("db") else {
+      throw .corrupt(detail: "\(snapPath)/db is missing")
+    }
     var database = try SnapshotReader(
       FileAccess(path: snapPath + "/db", lockedBy: path), integrity: .skipped)
     var state = try Self.state(database)
@@ -81,14 +84,7 @@ public struct EtcdDirectory {
   }
 
   private static func logFiles(in path: String) throws(SnapshotError) -> [EtcdLogFile] {
-    var files: [EtcdLogFile] = []
-    for name in try names(in: path) {
-      guard let numbers = EtcdLogFile.numbers(inName: name, suffix: ".wal") else { continue }
-      files.append(
-        EtcdLogFile(
-          name: path + "/" + name, sequence: numbers.first, firstIndex: LogIndex(numbers.second),
-          access: try FileAccess(path: path + "/" + name)))
-    }
+    let files = try EtcdLogFile.all(named: names(in: path), in: path)
     if files.isEmpty { throw .corrupt(detail: "\(path): there is no file of etcd's log") }
     return files
   }

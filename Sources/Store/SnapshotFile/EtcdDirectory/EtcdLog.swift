@@ -52,48 +52,18 @@ struct EtcdLog {
 
   private mutating func scan(_ number: Int, _ checksum: inout UInt32) throws(SnapshotError) {
     let file = files[number]
-    let isLast = number == files.count - 1
-    var offset: Int64 = 0
-    while true {
-      switch try file.step(at: offset) {
-      case .end: return
-      case .cutOff(let reason):
-        return try stop(file, at: offset, reason, mayBeTorn: isLast)
-      case .unreadable(let reason):
-        return try stop(
-          file, at: offset, reason, mayBeTorn: isLast ? file.isTorn(at: offset) : false)
-      case .record(let record, let next):
-        guard verifyChecksum(record, &checksum) else {
-          return try stop(
-            file, at: offset, "a record's bytes do not have its checksum",
-            mayBeTorn: isLast ? file.isTorn(at: offset) : false)
-        }
-        try take(record, number, file.name)
-        offset = next
+    let ending = try file.scan(&checksum) { finding throws(SnapshotError) in
+      switch finding {
+      case .record(let record): try take(record, number, file.name)
+      case .hole(let offset, let reason):
+        throw .corrupt(detail: "\(file.name): offset \(offset): \(reason)")
       }
     }
-  }
+    guard case .torn(let offset, let reason) = ending else { return }
 
-  /// Ends the scan at a torn final write. Any other invalid record is corruption.
-  private mutating func stop(
-    _ file: EtcdLogFile, at offset: Int64, _ reason: String, mayBeTorn: Bool
-  ) throws(SnapshotError) {
     let extent = "\(file.name): offset \(offset): \(reason)"
-    guard mayBeTorn else { throw .corrupt(detail: extent) }
+    guard number == files.count - 1 else { throw .corrupt(detail: extent) }
     tornTail = extent
-  }
-
-  /// Verifies a record against the rolling checksum, and updates it.
-  private func verifyChecksum(_ record: EtcdLogFile.Record, _ checksum: inout UInt32) -> Bool {
-    if record.kind == EtcdLogFile.Kind.checksum.rawValue {
-      guard checksum == 0 || checksum == record.checksum else { return false }
-      checksum = record.checksum
-      return true
-    }
-    let running = CRC32C.checksum(record.data, continuing: checksum)
-    guard running == record.checksum else { return false }
-    checksum = running
-    return true
   }
 
   private mutating func take(
@@ -118,17 +88,10 @@ struct EtcdLog {
         Location(
           file: file, extent: record.extent, term: entry.term, isMembership: entry.kind != .request)
       )
-    case .hardState:
-      var fields = MessageFields(record.data)
-      while let (field, content) = (try? fields.next()).flatMap({ $0 }) {
-        if case (3, .number(let index)) = (field, content) { commit = LogIndex(index) }
-      }
+    case .hardState: commit = record.number(3).map { LogIndex($0) } ?? commit
     case .metadata:
-      var fields = MessageFields(record.data)
-      while let (field, content) = (try? fields.next()).flatMap({ $0 }) {
-        if case (1, .number(let id)) = (field, content) { member = MemberID(id) }
-        if case (2, .number(let id)) = (field, content) { cluster = ClusterID(id) }
-      }
+      member = MemberID(record.number(1) ?? 0)
+      cluster = ClusterID(record.number(2) ?? 0)
     case .checksum, .snapshot: break
     case nil:
       throw .unsupported(

@@ -17,6 +17,15 @@ struct EtcdLogFile {
     var checksum: UInt32 = 0
     var data: Bytes = []
     var extent: Extent
+
+    /// Returns a varint field of its data.
+    func number(_ field: UInt64) -> UInt64? {
+      var fields = MessageFields(data)
+      while let (found, content) = (try? fields.next()).flatMap({ $0 }) {
+        if found == field, case .number(let number) = content { return number }
+      }
+      return nil
+    }
   }
 
   struct Extent: Hashable {
@@ -38,6 +47,8 @@ struct EtcdLogFile {
   /// The size of a disk sector. WAL files are preallocated with zeros, so a torn write leaves a sector of zeros.
   private static let sectorBytes: Int64 = 512
   private static let lengthBytes: Int64 = 8
+  /// Far more than any request that etcd takes.
+  private static let longestRecord: Int64 = 256 << 20
 
   let name: String
   /// The sequence number in the file name.
@@ -51,6 +62,40 @@ struct EtcdLogFile {
     self.sequence = sequence
     self.firstIndex = firstIndex
     self.access = access
+  }
+
+  var byteCount: Int64 { access.byteCount }
+
+  /// Opens those of a directory's files that belong to the log.
+  /// - Parameter names: in order.
+  static func all(
+    named names: [String], in path: String,
+    reading wrap: (FileAccess) -> any RandomAccess = { $0 }
+  ) throws(SnapshotError) -> [EtcdLogFile] {
+    var files: [EtcdLogFile] = []
+    for name in names {
+      guard let numbers = numbers(inName: name, suffix: ".wal") else { continue }
+      files.append(
+        EtcdLogFile(
+          name: path + "/" + name, sequence: numbers.first, firstIndex: LogIndex(numbers.second),
+          access: wrap(try FileAccess(path: path + "/" + name))))
+    }
+    return files
+  }
+
+  func read(at offset: Int64, upTo count: Int) throws(SnapshotError) -> Bytes {
+    try access.read(at: offset, count: Int(min(Int64(count), byteCount - offset)))
+  }
+
+  /// Returns nil unless the bytes at an offset can begin a frame within the file.
+  func recordLength(at offset: Int64) throws(SnapshotError) -> Int64? {
+    guard offset + Self.lengthBytes < byteCount else { return nil }
+    var reader = ByteReader(try access.read(at: offset, count: Int(Self.lengthBytes)))
+    guard let field = try? reader.readLittleEndian(as: UInt64.self) else { return nil }
+    let length = Int64(field & 0x00FF_FFFF_FFFF_FFFF)
+    let padding = UInt64(-length & 7)
+    let isAligned = field >> 56 == (padding == 0 ? 0 : 0x80 | padding)
+    return isAligned && (1...byteCount - offset).contains(length) ? length : nil
   }
 
   /// Parses a file name of two 16-digit hexadecimal numbers; nil for any other name.
@@ -74,7 +119,7 @@ struct EtcdLogFile {
     guard length > 0, length <= access.byteCount - extent.offset - padding else {
       return .cutOff(reason: "a record of \(length) bytes goes beyond the file's end")
     }
-    guard let record = try decode(extent) else {
+    guard length <= Self.longestRecord, let record = try decode(extent) else {
       return .unreadable(reason: "a record of \(length) bytes cannot be read")
     }
     return .record(record, next: extent.offset + length + padding)

@@ -20,7 +20,7 @@ public struct SnapshotRecord: Hashable, Sendable {
 
   /// Whether the record has the form in which `etcdutl snapshot restore --bump-revision` stores the
   /// new revision. etcd takes it for a version of the empty key, so no compaction removes it.
-  var isRevisionBump: Bool { stored.isEmpty && !isTombstone && revision.sub == 0 }
+  package var isRevisionBump: Bool { stored.isEmpty && !isTombstone && revision.sub == 0 }
 
   var key: Bytes {
     var writer = ByteWriter(capacity: 18)

@@ -80,6 +80,28 @@ class MoveARunningEtcd(guide.Guide):
     check = "[ \"$(keelsonctl get --prefix '' --print-value-only | xargs)\" = '2 0 1' ]"
 
 
+class RescueADeadEtcd(guide.Guide):
+    page = "control-plane/rescue-a-dead-etcd.md"
+    setup = KUBEADM + """
+        start_kubeadm_cluster
+        kubectl create configmap prices -n shop
+
+        # A log that ends with a sector may have lost further ones.
+        is_stopped_within_sector() {
+          pkill -CONT -x etcd; sleep 0.2; pkill -STOP -x etcd; sleep 0.2
+          python3 -c 'import sys; sys.exit(not 0 < len(sys.stdin.buffer.read().rstrip(bytes(1))) % 512 < 480)' < /var/lib/etcd/member/wal/*.wal
+        }
+        eventually is_stopped_within_sector
+        truncate --size 8192 /var/lib/etcd/member/snap/db
+        mv /etc/kubernetes/manifests/etcd.yaml /run/etcd.yaml
+        pkill -KILL -x etcd
+        eventually fails pgrep -x etcd"""
+    before = {"manifests-stopped": "mv /run/etcd.yaml /etc/kubernetes/manifests"}
+    values = {"# Wait until": "pkill -KILL -x kube-apiserver; eventually fails pgrep -x 'etcd|kube-apiserver' #"}
+    varying = [r"\d+ keys"]
+    check = "eventually kubectl get configmap prices -n shop"
+
+
 class ReplaceKubeAPIServer(guide.Guide):
     page = "control-plane/replace-kube-apiserver.md"
     setup = KUBEADM + "start_kubeadm_cluster\ntoken=$(kubectl create serviceaccount robot >&2; kubectl create token robot)"

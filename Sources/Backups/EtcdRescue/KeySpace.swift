@@ -1,0 +1,374 @@
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
+
+/// etcd's keys under a replay that knows only some of them, and may not know the revision.
+///
+/// The log has requests, and not their results, so each comparison is judged again. Where the revisions
+/// are unknown, one rule still decides nearly all of kube-apiserver's: a client compares with a revision
+/// that the key has had. After a write that compared with R, a higher one can only be that write's own.
+/// If the write may have failed, that holds only for a revision that lies within the log.
+struct KeySpace {
+  /// What is known about one key.
+  struct State {
+    /// Nil if the key does not exist.
+    var version: KeyVersion?
+    var doubt: RescueDoubt?
+    /// A revision below that of the key's last write.
+    var after: Int64 = 0
+    /// A revision up to which the state accounts for all records.
+    var through = Int64.max
+    /// The number of holes before its last write. It may have changed in a later one.
+    var epoch: Int32
+    /// Whether it is the result of a request that may have failed.
+    var isAssumed = false
+    /// Whether no earlier version is above `after`, if that request has succeeded.
+    var isGuarded = false
+    /// Whether nothing but that comparison could make it fail.
+    var dependsOnItself = false
+    var isFromSnapshot = false
+    var isVerified = false
+  }
+
+  private struct Judgement {
+    var holds: Bool
+    var isCertain: Bool
+  }
+
+  /// The writes that a transaction makes.
+  private struct Effects {
+    var puts: [(put: PutOperation, number: Int)] = []
+    var deletions: [KeyRange] = []
+    /// The revisions that it has compared its keys with.
+    var compared: [Bytes: Int64] = [:]
+    var isCertain: Bool
+    /// The keys that the other outcome of an uncertain comparison would have written.
+    var skipped: [Bytes] = []
+    var putCount = 0
+  }
+
+  var keys: [Bytes: State] = [:]
+  /// Whether a key that `keys` lacks does not exist.
+  var hasAllKeys: Bool
+  /// The bounds of the current revision. The upper one may be `Int64.max`.
+  var revisions: ClosedRange<Int64>
+  var epoch: Int32 = 0
+  /// The lowest revision that is known to be that of a write since the last hole.
+  var firstLogged: Int64?
+  /// Returns a key's newest version in the databases.
+  var record: (Bytes) -> KeyVersion? = { _ in nil }
+
+  /// The times to live of the leases that are known to exist.
+  var leases: [LeaseID: Int64] = [:]
+  private(set) var revoked: Set<LeaseID> = []
+  /// The ranges that were deleted since the last hole, with the keys in them that were unknown.
+  private(set) var deletedRanges: [KeyRange] = []
+  private var attached: [LeaseID: Set<Bytes>] = [:]
+  private var stepsLeft = RescueLimits.rangeDeletionSteps
+
+  /// - Parameter isEmpty: whether the log begins on a new store. Otherwise nothing is known.
+  init(isEmpty: Bool) {
+    hasAllKeys = isEmpty
+    revisions = 1...(isEmpty ? 1 : .max)
+    firstLogged = isEmpty ? 2 : nil
+  }
+
+  var isExact: Bool { revisions.lowerBound == revisions.upperBound }
+
+  mutating func set(_ state: State, at key: Bytes) {
+    var state = state
+    state.through = revisions.upperBound
+    if let lease = keys.updateValue(state, forKey: key)?.version?.lease, lease != .none {
+      attached[lease]?.remove(key)
+    }
+    if let lease = state.version?.lease, lease != .none {
+      attached[lease, default: []].insert(key)
+    }
+  }
+
+  /// Passes over entries that are lost. Each may have written anything.
+  mutating func skip(_ count: UInt64) {
+    epoch += 1
+    hasAllKeys = false
+    deletedRanges = []
+    advance(least: 0, most: Int64(clamping: count))
+    firstLogged = revisions.upperBound == .max ? nil : revisions.upperBound + 1
+  }
+
+  /// Whether the log has deleted a key that no request has named.
+  mutating func isSwept(_ key: Bytes, _ version: KeyVersion) throws(SnapshotError) -> Bool {
+    try spend(deletedRanges.count)
+    return revoked.contains(version.lease) || deletedRanges.contains { $0.contains(key) }
+  }
+
+  // MARK: Requests
+
+  mutating func grant(_ lease: LeaseID, seconds: Int64) {
+    leases[lease] = leases[lease] ?? seconds
+    revoked.remove(lease)
+  }
+
+  mutating func revoke(_ lease: LeaseID) {
+    guard lease != .none else { return }
+    leases[lease] = nil
+    revoked.insert(lease)
+    let doomed = attached.removeValue(forKey: lease) ?? []
+    let isCertain = doomed.contains { keys[$0].map(isKnown) == true }
+    advance(least: isCertain ? 1 : 0, most: doomed.isEmpty && hasAllKeys ? 0 : 1)
+    for key in doomed {
+      guard let former = keys[key] else { continue }
+      let doubt: RescueDoubt? = former.isAssumed ? .uncertainWrite : nil
+      set(
+        State(doubt: doubt, after: former.after, epoch: epoch, isAssumed: !isKnown(former)), at: key
+      )
+    }
+  }
+
+  /// - Parameter isAccepted: false if etcd may have refused the request as a whole.
+  mutating func apply(_ transaction: TransactionOperation, at position: Int, isAccepted: Bool)
+    throws(SnapshotError)
+  {
+    var effects = Effects(isCertain: isAccepted)
+    collect(transaction, isTaken: true, into: &effects)
+    for (put, _) in effects.puts {
+      // etcd rejects the whole transaction for a missing lease, or for nothing to keep.
+      let keepsNothing = (put.ignoresValue || put.ignoresLease) && keys[put.key]?.version == nil
+      if revoked.contains(put.lease) || keepsNothing {
+        return advance(least: 0, most: keepsNothing && !hasAllKeys ? 1 : 0)
+      }
+      if put.lease != .none, leases[put.lease] == nil, hasAllKeys {
+        effects.isCertain = false
+      }
+    }
+
+    var doomed: [Bytes] = []
+    for range in effects.deletions {
+      doomed += try candidates(in: range)
+      if effects.isCertain, !range.isSingleKey {
+        deletedRanges.append(range)
+      }
+    }
+    let removesKnownKey = doomed.contains { key in
+      keys[key].map { isKnown($0) && $0.version != nil } == true || effects.compared[key] ?? 0 > 0
+    }
+    let mayRemove =
+      !effects.deletions.isEmpty && (!hasAllKeys || doomed.contains { keys[$0]?.version != nil })
+    let writes = effects.isCertain && (!effects.puts.isEmpty || removesKnownKey)
+    let mayWrite = !effects.puts.isEmpty || mayRemove || !effects.skipped.isEmpty
+
+    let before = revisions.lowerBound
+    advance(least: writes ? 1 : 0, most: mayWrite ? 1 : 0)
+    func floor(_ key: Bytes) -> Int64 {
+      max(effects.compared[key] ?? 0, keys[key]?.after ?? 0, effects.isCertain ? before : 0)
+    }
+    // A creation learns nothing about a version that a lease has taken with it.
+    func isGuarded(_ key: Bytes) -> Bool {
+      effects.compared[key].map { $0 > 0 || keys[key]?.isGuarded ?? true } ?? false
+    }
+    func dependsOnItself(_ key: Bytes) -> Bool {
+      isAccepted && transaction.comparisons.count == 1 && effects.compared[key] != nil
+    }
+
+    for key in effects.skipped {
+      var state = keys[key] ?? State(epoch: epoch)
+      state.dependsOnItself = false
+      state.isGuarded = false
+      state.isAssumed = true
+      state.doubt = state.doubt ?? .uncertainWrite
+      set(state, at: key)
+    }
+    for key in doomed {
+      var state = State(after: floor(key), epoch: epoch, isAssumed: !effects.isCertain)
+      // Otherwise the version that may still exist is in a lost revision, which is reported.
+      let isOtherKnown =
+        keys[key]?.version.map { $0.modified != effects.compared[key] } ?? (keys[key]?.doubt != nil)
+      state.doubt = !effects.isCertain && (hasAllKeys || isOtherKnown) ? .uncertainWrite : nil
+      state.isGuarded = isGuarded(key)
+      state.dependsOnItself = dependsOnItself(key)
+      set(state, at: key)
+    }
+    for (put, number) in effects.puts {
+      var state = State(after: floor(put.key), epoch: epoch, isAssumed: !effects.isCertain)
+      state.version = version(
+        after: put, at: .entry(position: UInt32(position), put: UInt32(number)))
+      state.doubt = effects.isCertain ? nil : .uncertainWrite
+      state.isGuarded = isGuarded(put.key)
+      state.dependsOnItself = dependsOnItself(put.key)
+      set(state, at: put.key)
+      date(state, at: put.key)
+    }
+  }
+
+  /// A record with the content of a logged write, and later than the version that it has compared with,
+  /// shows that the log reaches back to that record. The UID makes an object's creation unique.
+  private mutating func date(_ state: State, at key: Bytes) {
+    guard state.isGuarded, let stored = record(key), state.version?.hasContent(of: stored) == true,
+      stored.modified > state.after, stored.modified < firstLogged ?? .max,
+      state.after > 0 || RescuedObject(key: key) != nil
+    else { return }
+    firstLogged = stored.modified
+  }
+
+  private mutating func collect(
+    _ transaction: TransactionOperation, isTaken: Bool, into effects: inout Effects
+  ) {
+    let judgements = isTaken ? transaction.comparisons.map { judge($0) } : []
+    let succeeds = judgements.allSatisfy(\.holds)
+    let isCertain =
+      judgements.allSatisfy(\.isCertain) || judgements.contains { $0.isCertain && !$0.holds }
+    effects.isCertain = effects.isCertain && isCertain
+    for comparison in transaction.comparisons where isTaken && succeeds {
+      effects.compared[comparison.keys.key] = comparison.expectedRevision
+    }
+
+    for (steps, isChosen) in [(transaction.success, succeeds), (transaction.failure, !succeeds)] {
+      for step in steps {
+        switch step {
+        case .put(let put):
+          if isTaken, isChosen {
+            effects.puts.append((put, effects.putCount))
+          } else if !isCertain {
+            effects.skipped.append(put.key)
+          }
+          effects.putCount += 1
+        case .deleteRange(let deletion) where isTaken && isChosen:
+          effects.deletions.append(deletion.keys)
+        case .deleteRange(let deletion) where !isCertain: effects.skipped.append(deletion.keys.key)
+        case .transaction(let nested): collect(nested, isTaken: isTaken && isChosen, into: &effects)
+        // A read of a compacted revision fails the transaction.
+        case .range(let range) where isTaken && isChosen && range.revision != .zero:
+          effects.isCertain = false
+        case .range, .deleteRange: break
+        }
+      }
+    }
+  }
+
+  private func version(after put: PutOperation, at place: KeyVersion.Place) -> KeyVersion {
+    let former = keys[put.key]
+    let modified = isExact ? revisions.lowerBound : 0
+    var version = KeyVersion(
+      place: place, value: .init(put.value), lease: put.lease, created: 0, modified: modified,
+      number: 0)
+    if former.map(isKnown) ?? hasAllKeys {
+      version.created = former?.version?.created ?? modified
+      version.number = former?.version.map { $0.number == 0 ? 0 : $0.number + 1 } ?? 1
+    }
+    if let kept = former?.version, put.ignoresValue {
+      version.place = kept.place
+      version.value = kept.value
+    }
+    if let kept = former?.version, put.ignoresLease {
+      version.lease = kept.lease
+    }
+    return version
+  }
+
+  private mutating func candidates(in range: KeyRange) throws(SnapshotError) -> [Bytes] {
+    if range.isSingleKey { return [range.key] }
+    try spend(keys.count)
+    return keys.keys.filter(range.contains)
+  }
+
+  private mutating func advance(least: Int64, most: Int64) {
+    let (upper, overflows) = revisions.upperBound.addingReportingOverflow(most)
+    revisions = revisions.lowerBound + least...(overflows ? .max : upper)
+  }
+
+  private mutating func spend(_ steps: Int) throws(SnapshotError) {
+    stepsLeft -= steps
+    guard stepsLeft >= 0 else {
+      throw .unsupported(detail: "the log deletes too many ranges for a store of this size")
+    }
+  }
+
+  // MARK: Comparisons
+
+  private func isKnown(_ state: State) -> Bool { state.epoch == epoch && !state.isAssumed }
+
+  /// What is unknown is taken to hold, because most requests succeed.
+  private mutating func judge(_ comparison: Comparison) -> Judgement {
+    let unknown = Judgement(holds: true, isCertain: false)
+    guard comparison.keys.isSingleKey else { return unknown }
+    let state = keys[comparison.keys.key]
+    if let revision = comparison.expectedRevision { return judge(state, hasRevision: revision) }
+    guard state.map(isKnown) ?? hasAllKeys else { return unknown }
+
+    let version = state?.version
+    let (actual, expected): (Int64, Int64)
+    switch comparison.target {
+    case .version(let number): (actual, expected) = (version?.number ?? 0, number)
+    case .createRevision(let revision): (actual, expected) = (version?.created ?? 0, revision)
+    case .modRevision(let revision): (actual, expected) = (version?.modified ?? 0, revision)
+    case .lease(let lease):
+      let holds = comparison.relation.holds(version?.lease.rawValue ?? 0, lease)
+      return Judgement(holds: holds, isCertain: true)
+    case .value(let value):
+      guard let version else { return Judgement(holds: false, isCertain: true) }
+      guard [.equal, .notEqual].contains(comparison.relation) else { return unknown }
+      let isEqual = version.value == .init(value)
+      return Judgement(holds: isEqual == (comparison.relation == .equal), isCertain: true)
+    }
+
+    // The numbers of a key that exists are at least 1.
+    if version != nil, actual == 0, expected > 0 { return unknown }
+    let least = version == nil ? 0 : max(actual, 1)
+    return Judgement(holds: comparison.relation.holds(least, expected), isCertain: true)
+  }
+
+  private mutating func judge(_ state: State?, hasRevision revision: Int64) -> Judgement {
+    guard let state else {
+      return Judgement(holds: revision == 0 || !hasAllKeys, isCertain: hasAllKeys)
+    }
+    let known = isKnown(state)
+    let isCurrent = state.epoch == epoch
+    if revision == 0 {
+      // Whether an assumed creation has failed or not, the key exists.
+      let exists = state.version != nil && state.doubt?.isLeftOut != true && isCurrent
+      let wasCreated = exists && state.dependsOnItself && state.after == 0
+      return Judgement(holds: !exists, isCertain: known || wasCreated)
+    }
+
+    guard let version = state.version else {
+      let holds = !known && revision > state.after
+      return Judgement(holds: holds, isCertain: !holds)
+    }
+    if revision == version.modified { return Judgement(holds: true, isCertain: known) }
+
+    let isFromDatabase = !state.isGuarded && version.modified != 0
+    if revision <= state.after || isFromDatabase && (known || revision < version.modified) {
+      return Judgement(holds: false, isCertain: true)
+    }
+    // The revision of a write that the replay has counted disagrees, so the count may be wrong.
+    guard version.modified == 0, isCurrent, state.isGuarded, revision <= RescueLimits.revisionMax,
+      known || revision >= firstLogged ?? .max
+    else { return Judgement(holds: true, isCertain: false) }
+
+    if known {
+      firstLogged = min(firstLogged ?? revision, revision)
+    }
+    revisions = max(revisions.lowerBound, revision)...max(revisions.upperBound, revision)
+    return Judgement(holds: true, isCertain: true)
+  }
+}
+
+extension Comparison {
+  /// The revision that kube-apiserver's kind of comparison expects. Zero expects no key.
+  fileprivate var expectedRevision: Int64? {
+    guard keys.isSingleKey, relation == .equal, case .modRevision(let revision) = target else {
+      return nil
+    }
+    return revision
+  }
+}
+
+extension Comparison.Relation {
+  fileprivate func holds(_ actual: Int64, _ expected: Int64) -> Bool {
+    switch self {
+    case .equal: actual == expected
+    case .notEqual: actual != expected
+    case .less: actual < expected
+    case .greater: actual > expected
+    }
+  }
+}

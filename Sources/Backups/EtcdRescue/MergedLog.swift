@@ -1,0 +1,101 @@
+internal import KeelsonEtcdReplay
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonSnapshotFile
+
+/// The cluster's log, as far as any member has it.
+struct MergedLog {
+  struct Item {
+    let member: Int
+    let place: LogSalvage.Place
+
+    var index: LogIndex { place.index }
+  }
+
+  /// In the order of their indexes, which may have gaps.
+  private(set) var items: [Item] = []
+  private let logs: [LogSalvage]
+
+  init(_ logs: [LogSalvage]) {
+    self.logs = logs
+    // Only the last leader's followers have no entries that were overwritten elsewhere.
+    let lastTerm = logs.compactMap(\.entries.last?.term).max()
+    var all: [Item] = []
+    for (member, log) in logs.enumerated() {
+      let isCurrent = log.entries.last?.term == lastTerm
+      for place in log.entries where isCurrent || place.index <= log.commit {
+        all.append(Item(member: member, place: place))
+      }
+    }
+    if logs.count > 1 {
+      all.sort { ($0.index, $1.place.term) < ($1.index, $0.place.term) }
+    }
+
+    for item in all {
+      if let last = items.last, last.index == item.index || last.place.term > item.place.term {
+        continue
+      }
+      items.append(item)
+    }
+  }
+
+  var lastIndex: LogIndex { items.last?.index ?? .zero }
+
+  func entry(at position: Int) throws(SnapshotError) -> EtcdLogEntry {
+    try logs[items[position].member].entry(at: items[position].place)
+  }
+
+  /// Whether it has every entry after an index.
+  func isContinuous(after index: LogIndex) -> Bool {
+    index >= lastIndex
+      || items.count { $0.index > index } == lastIndex.rawValue - index.rawValue
+  }
+
+  /// Whether a database at a position can belong to this log. A restore starts the indexes anew.
+  func fits(_ state: SnapshotState) -> Bool {
+    guard let next = items.first(where: { $0.index >= state.consistentIndex }) else {
+      let isCut = !logs.contains { $0.hasItsEnd || $0.followsRestore }
+      return items.last.map { isCut && $0.place.term <= state.term } ?? true
+    }
+    // etcd 3.4 stores no term.
+    if state.term == .zero { return true }
+    return next.index == state.consistentIndex
+      ? next.place.term == state.term : next.place.term >= state.term
+  }
+
+  func value(at position: Int, put number: Int) throws -> Bytes {
+    guard
+      case .store(let change)? = try InternalRequest(decoding: entry(at: position).data).command,
+      case let puts = change.transaction?.puts ?? [], number < puts.count
+    else { throw SnapshotError.failed(detail: "the log has changed while it was read") }
+    return puts[number].value
+  }
+}
+
+extension StoreCommand {
+  /// A write to keys in the form that covers all.
+  var transaction: TransactionOperation? {
+    var whole = TransactionOperation()
+    switch self {
+    case .transaction(let transaction): return transaction
+    case .put(let put): whole.success = [.put(put)]
+    case .deleteRange(let deletion): whole.success = [.deleteRange(deletion)]
+    default: return nil
+    }
+    return whole
+  }
+}
+
+extension TransactionOperation {
+  /// The puts of both branches, at any depth.
+  var puts: [PutOperation] {
+    (success + failure).flatMap { step -> [PutOperation] in
+      switch step {
+      case .put(let put): [put]
+      case .transaction(let nested): nested.puts
+      case .range, .deleteRange: []
+      }
+    }
+  }
+}

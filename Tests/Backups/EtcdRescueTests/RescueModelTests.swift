@@ -1,0 +1,117 @@
+import KeelsonPrimitives
+import KeelsonSnapshotFile
+import KeelsonTestSupport
+import Testing
+
+@testable import KeelsonEtcdRescue
+
+@Suite("The model of a rescue")
+struct RescueModelTests {
+  /// The files of an etcd that was killed, and its true state.
+  private struct Scene {
+    var etcd = ModelEtcd()
+    var database: Bytes?
+    var log: Bytes
+    let older: Bytes
+
+    init(using random: inout SplitMix64) throws {
+      func work(_ etcd: inout ModelEtcd, _ steps: Range<Int>) {
+        for _ in 0..<Int.random(in: steps, using: &random) {
+          etcd.step(using: &random)
+        }
+      }
+      work(&etcd, 30..<150)
+      older = try etcd.database()
+      work(&etcd, 30..<150)
+      etcd.compact(Int64.random(in: 1..<etcd.revision, using: &random))
+      database = try etcd.database()
+      let applied = etcd.requests.count
+      work(&etcd, 0..<20)
+      let isWhole = Int.random(in: 0..<4, using: &random) == 0
+      log = etcd.log(from: isWhole ? 1 : Int.random(in: 1...applied, using: &random))
+    }
+
+    mutating func damageDatabase(using random: inout SplitMix64) {
+      guard var bytes = database, Int.random(in: 0..<6, using: &random) > 0 else {
+        database = nil
+        return
+      }
+      for _ in 0...Int.random(in: 0..<3, using: &random) {
+        let start = Int.random(in: 0..<bytes.count / 4_096, using: &random) * 4_096
+        bytes.replaceSubrange(start..<start + 4_096, with: repeatElement(0, count: 4_096))
+      }
+      database = bytes
+    }
+
+    mutating func damageLog(using random: inout SplitMix64) {
+      let start = Int.random(in: 0..<log.count - 4_096, using: &random)
+      if Bool.random(using: &random) {
+        log.removeSubrange(start...)
+      } else {
+        log.replaceSubrange(
+          start / 512 * 512..<start / 512 * 512 + 1_024, with: repeatElement(0, count: 1_024))
+      }
+    }
+  }
+
+  private func contents(of rescue: Rescue) throws -> [Bytes: Bytes] {
+    var file: Bytes = []
+    try rescue.writer().write { file += $0 }
+    var found: [Bytes: Bytes] = [:]
+    try SnapshotReader(BytesAccess(file)).forEachRecord { record in
+      let pair = try #require(StoredPair(record))
+      found[pair.key] = pair.value
+      return true
+    }
+    return found
+  }
+
+  @Test("undamaged files give the whole state", arguments: TestSettings.seeds(30, long: 2_000))
+  func undamaged(seed: UInt64) throws {
+    var random = SplitMix64(seed: seed)
+    let scene = try Scene(using: &random)
+    let member = try DirectorySalvage(database: scene.database, log: [scene.log])
+    let rescue = try Rescue([member], snapshot: nil, Rescue.Wishes())
+    #expect(rescue.report.isComplete, "\(rescue.report)")
+    #expect(try contents(of: rescue) == scene.etcd.live.mapValues(\.value))
+  }
+
+  @Test(
+    "each key that is missing, stale or revived is named, or was written in a revision that is called lost",
+    arguments: TestSettings.seeds(200, long: 20_000))
+  func damaged(seed: UInt64) throws {
+    var random = SplitMix64(seed: seed)
+    var scene = try Scene(using: &random)
+    let kind = Int.random(in: 0..<3, using: &random)
+    if kind != 0 {
+      scene.damageDatabase(using: &random)
+    }
+    if kind != 1 {
+      scene.damageLog(using: &random)
+    }
+    let older =
+      Bool.random(using: &random) ? BoltSalvage(BytesAccess(scene.older), named: "older") : nil
+
+    let member = try DirectorySalvage(database: scene.database, log: [scene.log])
+    let rescue: Rescue
+    do { rescue = try Rescue([member], snapshot: older, Rescue.Wishes()) } catch RescueError
+      .nothingFound
+    {
+      #expect(kind == 2)
+      return
+    }
+
+    let found = try contents(of: rescue)
+    let named = Set(rescue.report.doubtful.map(\.key))
+    for key in Set(found.keys).union(scene.etcd.live.keys).subtracting(named)
+    where found[key] != scene.etcd.live[key]?.value {
+      let revisions = scene.etcd.decisive[key] ?? []
+      let isReported = rescue.report.lost.contains { lost in
+        revisions.contains { lost.after < $0 && $0 <= lost.through ?? .max }
+      }
+      #expect(
+        isReported,
+        "\(String(decoding: key, as: UTF8.self)) of \(revisions): \(rescue.report.lost)")
+    }
+  }
+}
