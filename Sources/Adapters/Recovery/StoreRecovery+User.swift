@@ -16,11 +16,8 @@ extension StoreRecovery {
     var own = StoreRecovery(request, in: store, history: visible, keys: keys, olderStates: "")
     own.openBackups = openBackups
     var (goal, findings) = try await own.findWrites(undo, in: .history)
-    let isNarrowed =
-      request.labelSelector != nil || request.objects.first?.resource != UndoRequest.allResources
-    for release in goal.recordedReleases where !isNarrowed {
-      let whole = try await self.goal(of: release, undo, in: findings.period)
-      goal.noteObjects(of: whole, outside: visible.scope)
+    if try await hasHiddenParts(goal, undo, in: findings.period, outside: visible.scope) {
+      goal.noteHiddenParts()
     }
     goal.overwrites = request.overwrites
     goal.allowed = request.allowedHarms
@@ -41,16 +38,30 @@ extension StoreRecovery {
     throw SourceFailure("nothing was written, because others kept changing the objects; try again")
   }
 
-  /// Returns what an administrator's undo of the same writes would do to a release.
-  private func goal(of release: ByteString, _ undo: UndoRequest, in period: RecoveryReport.Period?)
-    async throws -> RecoveryGoal
-  {
+  /// Repeats the search as an administrator. The user learns only whether it finds more.
+  private func hasHiddenParts(
+    _ goal: RecoveryGoal, _ undo: UndoRequest, in period: RecoveryReport.Period?,
+    outside visible: KeyScope
+  ) async throws -> Bool {
     var whole = self
     // The user's period starts no earlier than the namespace.
     whole.request.moment = period.map { .revision($0.start) }
-    var selection = undo
-    selection.release = release
-    selection.exceptions = []
-    return try await whole.findWrites(selection, in: .history).0
+    let isNarrowed =
+      request.labelSelector != nil || request.objects.first?.resource != UndoRequest.allResources
+
+    // Only the search for a release reaches beyond the namespace.
+    for release in [undo.release]
+      + (isNarrowed || undo.release != nil ? [] : goal.releaseNames(in: undo.namespace))
+    {
+      var selection = undo
+      selection.release = release
+      // One for another release would be taken for a slip.
+      selection.exceptions = release == undo.release ? undo.exceptions : []
+      let found = try await whole.findWrites(selection, in: .history).0
+      if goal.lacksPart(of: found, outside: visible, isOneCommand: undo.operation != nil) {
+        return true
+      }
+    }
+    return false
   }
 }

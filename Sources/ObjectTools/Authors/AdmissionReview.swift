@@ -98,6 +98,8 @@ package struct AdmissionReview: Sendable {
       // The present number would match every other write to the object.
       return replicas(of: old) == replicas(of: new) ? .nothing : .scale(replicas: replicas(of: new))
     case (let old?, let new?):
+      // Without its content, any other write would seem to be this one.
+      if old == new { return .nothing }
       let isHeld = hasFinalizers(old) || !old.list("spec", "finalizers").isEmpty
       let mayRemove = !deletionTimestamp(of: new).isEmpty && isHeld && !hasFinalizers(new)
       return .update(ObjectDigest(new), mayRemove: mayRemove)

@@ -54,11 +54,13 @@ package enum AuthorWebhook {
         ['system:apiserver', 'system:kube-controller-manager', 'system:kube-scheduler'])
       """
     ),
-    // An add-on in kube-system has a pod, and a pipeline's account has another name.
+    // An add-on in kube-system has a pod, and a pipeline's account has another name. An encrypted
+    // Secret gets an author only because all who write one are seen.
     (
       "no-built-in-controllers",
       """
-      !(request.userInfo.username.matches('^system:serviceaccount:kube-system:(\(controllerAccounts))$')
+      request.resource.resource == 'secrets' && request.operation != 'DELETE'
+      || !(request.userInfo.username.matches('^system:serviceaccount:kube-system:(\(controllerAccounts))$')
         && !(has(request.userInfo.extra) && '\(AdmissionReview.podField)' in request.userInfo.extra))
       """
     ),

@@ -29,8 +29,8 @@ package struct HelmRelease: Hashable, Sendable {
     let annotations = object[path: "metadata", "annotations"] ?? .emptyObject
     let home = object.string("metadata", "namespace")
     if let release = annotations["meta.helm.sh/release-name"]?.string {
-      name = release
-      namespace = annotations.string("meta.helm.sh/release-namespace", or: home)
+      self.init(
+        name: release, namespace: annotations.string("meta.helm.sh/release-namespace", or: home))
       return
     }
 
@@ -38,12 +38,26 @@ package struct HelmRelease: Hashable, Sendable {
     if annotations["helm.sh/hook"] != nil, !home.isEmpty,
       let release = object[path: "metadata", "labels", "app.kubernetes.io/instance"]?.string
     {
-      name = release
-      namespace = home
+      self.init(name: release, namespace: home)
       return
     }
 
-    let record = object.string("metadata", "name")
+    self.init(record: object.string("metadata", "name"), in: home)
+  }
+
+  /// The key tells the release of a record that is encrypted.
+  package init?(of record: StoredRecord) {
+    guard Self.isRecord(record) else {
+      guard let object = StoredValue(record.value).object else { return nil }
+      self.init(of: object)
+      return
+    }
+    let parts = ByteString(decoding: record.key).split(separator: "/").suffix(2).map(
+      ByteString.init)
+    self.init(record: parts[parts.count - 1], in: parts[0])
+  }
+
+  private init?(record: ByteString, in home: ByteString) {
     guard record.hasPrefix(Self.recordPrefix) else { return nil }
     let parts = record.dropFirst(Self.recordPrefix.count).split(separator: ".").map(ByteString.init)
     guard let last = parts.last, last.hasPrefix("v"), UInt(ByteString(last.dropFirst())) != nil
@@ -61,8 +75,16 @@ package struct HelmRelease: Hashable, Sendable {
   /// Whether `helm uninstall` has marked a record. Like a deletion timestamp, that starts its
   /// deletion, and Helm cannot upgrade the release from then on.
   package static func isUninstalling(_ record: StoredRecord) -> Bool {
-    guard isRecord(record) else { return false }
-    return StoredValue(record.value).object?.string("metadata", "labels", "status")
-      == "uninstalling"
+    status(of: record) == "uninstalling"
+  }
+
+  /// Whether an installation, an upgrade or a rollback has begun, and not ended.
+  package static func isPending(_ record: StoredRecord) -> Bool {
+    status(of: record)?.hasPrefix("pending-") == true
+  }
+
+  private static func status(of record: StoredRecord) -> ByteString? {
+    isRecord(record)
+      ? StoredValue(record.value).object?.string("metadata", "labels", "status") : nil
   }
 }

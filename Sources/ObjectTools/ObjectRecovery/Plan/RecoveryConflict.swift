@@ -157,7 +157,9 @@ package enum RecoveryConflict: Hashable, Sendable {
       return "it would lose the version \(version), in which objects may be stored"
     case .crdNameIsTaken(let name, let holder): return "crd/\(holder) has its name \"\(name)\""
 
-    case .ownerIsGone(let owner): return "its owner \(owner) is gone, so it would be collected"
+    case .ownerIsGone(let owner):
+      return
+        "its owner \(owner) is gone, so it would be collected; a new one of that name counts only in an undo of both"
     case .accountIsGone(let account):
       return "its ServiceAccount is gone, so it would be deleted; "
         + remedy("recover \(account) too")

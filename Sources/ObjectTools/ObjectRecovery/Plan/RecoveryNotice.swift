@@ -16,7 +16,7 @@ package enum RecoveryNotice: Hashable, Sendable {
     case podKeepsVolume(ByteString)
     case gap(ByteString)
     case versionsNeedAdministrator(ByteString)
-    case beyondRights([ByteString])
+    case beyondRights
     case partOfHelmCommand(ByteString)
 
     case volumeMayBeErased(ByteString)
@@ -154,11 +154,11 @@ extension RecoveryNotice.Omission {
     case .versionsNeedAdministrator(let parent):
       "the apply set of \(parent) returns without its versions, so it has no rollback; an "
         + "administrator can recover it with them"
-    case .beyondRights(let objects):
-      "the Helm release also needs \(objects.listed), which you may not list; ask an administrator"
+    case .beyondRights:
+      "the same command has also changed objects that you may not list; ask an administrator"
     case .partOfHelmCommand(let release):
-      "this is only a part of a Helm command, whose other writes have no user or an earlier "
-        + "revision; undo its period with --release \(release)"
+      "this is only a part of a Helm command; 'history --release \(release)' shows the rest, which "
+        + "you can undo by its ID"
     case .noSelectedWrite(let object): "\(object) has no change that matches"
     case .unprovenEviction(let reason):
       "kube-controller-manager may still take the recovered objects for deleted, and delete their "

@@ -195,7 +195,11 @@ extension RecoveryStep {
       action = live == nil ? .create : .overwrite
     }
     guard let interference = reversal.interference, !overwrites else { return action }
-    return isRecreated ? .unchanged : .conflict(interference)
+    // An overwrite would also bring back a status, or an account's tokens.
+    let isAsGood =
+      isRecreated && !type.isA(.serviceAccounts)
+      && live?.object?["status"] == reversal.earlier?.object?["status"]
+    return isAsGood ? .unchanged : .conflict(interference)
   }
 
   private func obstacle(_ goal: RecoveryGoal, _ state: LiveState, isHarmless: Bool)

@@ -21,9 +21,12 @@ extension ArraySlice<AttributedWrite> {
       }
 
       joined.removeSubrange(start...)
+      let owners = [former, created].map { ObjectMetadata($0.value)?.owners.map(\.uid) ?? [] }
+      let successors = Dictionary(zip(owners[0], owners[1])) { $1 }
       for index in joined.indices {
-        joined[index].old = joined[index].old?.withIdentity(of: created, write)
-        joined[index].entry.record = joined[index].entry.record.withIdentity(of: created, write)
+        joined[index].old = joined[index].old?.withIdentity(of: created, owners: successors, write)
+        joined[index].entry.record = joined[index].entry.record.withIdentity(
+          of: created, owners: successors, write)
       }
     }
     return joined[...]
@@ -31,12 +34,14 @@ extension ArraySlice<AttributedWrite> {
 }
 
 extension StoredRecord {
-  fileprivate func withIdentity(of successor: StoredRecord, _ write: AttributedWrite)
+  fileprivate func withIdentity(
+    of successor: StoredRecord, owners: [ByteString: ByteString], _ write: AttributedWrite
+  )
     -> StoredRecord
   {
     guard let identity = successor.object?["metadata"], isWhollyKnown,
-      let renamed = object?.withMetadata({ metadata in
-        for field: ByteString in ["creationTimestamp", "ownerReferences", "uid"] {
+      let renamed = object?.renamingOwners(owners).withMetadata({ metadata in
+        for field: ByteString in ["creationTimestamp", "uid"] {
           metadata[field] = identity[field]
         }
       }), let encoded = try? ObjectCodec.encodeForStorage(renamed, write.type)

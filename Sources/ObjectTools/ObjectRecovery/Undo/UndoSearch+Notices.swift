@@ -1,6 +1,5 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDependencies
-internal import KeelsonOperations
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects
@@ -64,35 +63,6 @@ extension UndoSearch {
     }
     add(nearby.filter { !cameAndWent.contains($0.key) }, RecoveryNotice.unselectedObjects)
     return notices
-  }
-
-  /// Returns the releases of whose Helm command an author or an operation selects only a part. That
-  /// happens behind a kube-apiserver if some of its writes have got no user.
-  /// - Parameter left: the writes of people in the period that are not selected.
-  private func splitReleases(besides left: [AttributedWrite]) -> [ByteString] {
-    guard selection.author != nil || selection.operation != nil else { return [] }
-    func releases(of writes: [AttributedWrite], observed: Bool) -> Set<HelmRelease> {
-      let own = writes.filter { write in
-        write.entry.author.map { observed ? $0.isObserved : $0.isEtcdClient } == true
-          && !write.isConsequence && write.isOfSelectedObject
-      }
-      return Set(own.flatMap { $0.change.states.compactMap(HelmRelease.init(of:)) })
-    }
-
-    let selected = writes.filter(isSelected)
-    var split = Set<HelmRelease>()
-    for observed in [true, false] {
-      let others = releases(of: left, observed: !observed)
-      if !others.isEmpty {
-        split.formUnion(others.intersection(releases(of: selected, observed: observed)))
-      }
-    }
-    // The command has begun before the selected writes.
-    for case let record? in goal.targets.map(\.reversal?.earlier)
-    where HelmRelease.isUninstalling(record) {
-      split.formUnion([record.object.flatMap(HelmRelease.init(of:))].compactMap(\.self))
-    }
-    return split.map(\.name).sorted()
   }
 
   /// - Parameter selectedKeys: the plan shows what becomes of their objects, and of their dependents.

@@ -266,11 +266,18 @@ class OneMember(Observed):
         node.member.child.send_signal(signal.SIGSTOP)
         time.sleep(1.5)
         node.member.child.send_signal(signal.SIGCONT)
-        start = node.client("dai").create(path("configmaps", "shop"), {"metadata": {"name": "part", "annotations": {"meta.helm.sh/release-name": "web"}}})
+        records, record = path("secrets", "shop"), "sh.helm.release.v1.web.v9"
+        start = node.client("dai").create(records, {"metadata": {"name": record, "labels": {"status": "pending-upgrade"}}})["metadata"]["resourceVersion"]
         node.client("dai").must("PATCH", path("services", "shop") + "/web?fieldManager=helm", {"metadata": {"labels": {"part": "yes"}}})
-        with self.assertRaisesRegex(AssertionError, "only a part of a Helm command"):
-            node.control("kube", "undo", f"--revision={int(start['metadata']['resourceVersion']) - 1}", "--author=dai", "--dry-run")
         node.observe(self.ca)
+        end = node.client("dai").must("PATCH", f"{records}/{record}", {"metadata": {"labels": {"status": "deployed"}}})["metadata"]["resourceVersion"]
+        for revision in int(start) - 1, int(end) - 1:
+            with self.assertRaisesRegex(AssertionError, "only a part of a Helm command"):
+                node.control("kube", "undo", f"--revision={revision}", "--author=dai", "--dry-run")
+
+        # An earlier write without an author is no part of a later command.
+        node.client("bob").must("PATCH", path("services", "shop") + "/web?fieldManager=helm", {"metadata": {"labels": {"later": "yes"}}})
+        node.control("kube", "undo", f"--revision={start}", "--author=bob", "--dry-run")
 
     def check_operator(self, node):
         """The deletion of a person's object is no accident if a pod has made it."""
@@ -301,7 +308,8 @@ class OneMember(Observed):
 
         for resource, users in ("configmaps", [None, None]), ("secrets", ["bob", "cem"]):
             node.client("bob").create(path(resource, "default"), named("a"))
-            node.client("cem").must("PATCH", path(resource, "default") + "/a", {"metadata": {"labels": {"a": "b"}}})
+            for user, labels in ("dai", {}), ("cem", {"labels": {"a": "b"}}):
+                node.client(user).must("PATCH", path(resource, "default") + "/a", {"metadata": labels})
             pipeline.must("DELETE", path(resource, "default") + "/a")
             self.assertEqual(
                 [observed_user(change) for change in node.changes(resource, "-n", "default")], [*users, "system:serviceaccount:kube-system:ci"])

@@ -138,6 +138,19 @@ class Accidents(Team):
         back = self.ann.get(core("configmaps/owner", "shop"))
         self.assertEqual((back["metadata"]["uid"], back["data"]), (uid, {"a": "1"}))
 
+    def test_an_owner_can_be_taken_back_after_a_return(self):
+        owner = self.ann.create(core("configmaps", "shop"), named("owner"))
+        self.ann.create(core("configmaps", "shop"), named("child"))
+        before_patch = self.period()
+        reference = {"apiVersion": "v1", "kind": "ConfigMap", "name": "owner", "uid": owner["metadata"]["uid"]}
+        patched = self.ann.must("PATCH", core("configmaps/child", "shop"), {"metadata": {"ownerReferences": [reference]}})["metadata"]["resourceVersion"]
+        self.ann.must("DELETE", core("configmaps/owner", "shop"))
+        until(lambda: self.ann.status(core("configmaps/child", "shop")) == 404, "the garbage collector")
+
+        self.undo(f"--revision={patched}", "--yes")
+        self.undo(before_patch, f"--until-revision={patched}", "--yes")
+        self.assertNotIn("ownerReferences", self.ann.get(core("configmaps/child", "shop"))["metadata"])
+
     def test_hidden_objects_are_neither_lost_nor_passed_over(self):
         period = self.period()
         owner = self.ann.create(core("configmaps", "shop"), named("owner"))
@@ -148,6 +161,11 @@ class Accidents(Team):
         self.assertIn("would also delete objects that you may not list", output)
         self.assertNotIn("hidden", output)
 
+        period = self.period()
+        self.ann.must("DELETE", core("configmaps/owner", "shop"))
+        until(lambda: self.cluster.status(rbac("roles/hidden", "shop")) == 404, "the garbage collector")
+        self.assertIn("also changed objects that you may not list", self.undo(period, "--yes", code=1))
+
         marks = {"annotations": {"meta.helm.sh/release-name": "web"}}
         objects = {
             core("secrets", "shop"): named("sh.helm.release.v1.web.v1"), rbac("roles", "shop"): {"metadata": {"name": "web"} | marks},
@@ -157,7 +175,9 @@ class Accidents(Team):
         period = self.period()
         for url, body in objects.items():
             self.cluster.must("DELETE", f"{url}/{body['metadata']['name']}")
-        self.assertRegex(self.undo(period, "--dry-run", code=1), r"also needs .*role.rbac.authorization.k8s.io/web")
+        output = self.undo(period, "--dry-run", code=1)
+        self.assertIn("also changed objects that you may not list", output)
+        self.assertNotIn("rbac", output)
         self.cluster.create(rbac("rolebindings", "shop"), binding("admin", "admin", "ann"))
         self.undo(period, "--release=web", "--yes")
         self.assertEqual(self.ann.status(rbac("rolebindings/web", "shop")), 200)
