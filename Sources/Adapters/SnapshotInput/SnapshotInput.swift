@@ -122,9 +122,20 @@ package struct SnapshotInput {
     try naming {
       switch content {
       case .database(let reader, _): try RestoreSource(reader)
-      case .directory(let etcd): try RestoreSource(etcd)
+      case .directory(let etcd): advisingRescue(try RestoreSource(etcd))
       }
     }
+  }
+
+  /// The records are read later, by code that does not know their origin.
+  private func advisingRescue(_ source: RestoreSource) -> RestoreSource {
+    var advising = source
+    advising.forEachRecord = { [name] body in
+      do { try source.forEachRecord(body) } catch let error as SnapshotError {
+        throw Failure(description: "\(error)" + error.rescueAdvice(for: name))
+      }
+    }
+    return advising
   }
 
   /// Runs `body`, and starts the description of its error with the input's name.

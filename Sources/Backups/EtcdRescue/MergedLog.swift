@@ -17,6 +17,8 @@ struct MergedLog {
   private(set) var items: [Item] = []
   private let logs: [LogSalvage]
 
+  private static let comparedEntries = 64
+
   init(_ logs: [LogSalvage]) {
     self.logs = logs
     // Only the last leader's followers have no entries that were overwritten elsewhere.
@@ -46,6 +48,22 @@ struct MergedLog {
     try logs[items[position].member].entry(at: items[position].place)
   }
 
+  /// Whether the members agree on their last committed entries. Those of a restored cluster have the IDs
+  /// of the former one.
+  func isOfOneHistory() throws(SnapshotError) -> Bool {
+    for (member, log) in logs.enumerated() where logs.count > 1 {
+      for place in log.entries.lazy.filter({ $0.index <= log.commit }).suffix(Self.comparedEntries)
+      {
+        let position = items.indices.partitioningIndex { items[$0].index >= place.index }
+        guard position < items.count, items[position].index == place.index,
+          items[position].member != member
+        else { continue }
+        if try entry(at: position).data != log.entry(at: place).data { return false }
+      }
+    }
+    return true
+  }
+
   /// Whether it has every entry after an index.
   func isContinuous(after index: LogIndex) -> Bool {
     index >= lastIndex
@@ -65,11 +83,19 @@ struct MergedLog {
   }
 
   func value(at position: Int, put number: Int) throws -> Bytes {
-    guard
-      case .store(let change)? = try InternalRequest(decoding: entry(at: position).data).command,
-      case let puts = change.transaction?.puts ?? [], number < puts.count
+    guard case let puts = try entry(at: position).change?.transaction?.puts ?? [],
+      number < puts.count
     else { throw SnapshotError.failed(detail: "the log has changed while it was read") }
     return puts[number].value
+  }
+}
+
+extension EtcdLogEntry {
+  /// Nil unless it is a request for keys or leases.
+  var change: StoreCommand? {
+    guard kind == .request, case .store(let change)? = try? InternalRequest(decoding: data).command
+    else { return nil }
+    return change
   }
 }
 

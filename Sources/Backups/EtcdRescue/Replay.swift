@@ -28,12 +28,9 @@ struct Replay {
   private let emptyStore: Store
 
   /// - Parameter beginsEmpty: whether entry 1 applies to a new store.
-  init(
-    _ log: MergedLog, beside stored: StoredVersions, datedBy trees: [StoredVersions.Tree],
-    beginsEmpty: Bool
-  ) throws {
+  init(_ log: MergedLog, beside stored: StoredVersions, beginsEmpty: Bool) throws {
     self.log = log
-    self.trees = trees
+    trees = stored.trees
     space = KeySpace(isEmpty: beginsEmpty)
     access = beginsEmpty ? AccessState() : nil
     space.record = { stored.newest[$0]?.version }

@@ -39,8 +39,6 @@ package final class Rescue {
   private var state = SnapshotState()
   /// The revision after which the log has every write up to the newest tree.
   private var loggedRevision: Int64?
-  /// Whether the snapshot may be the one from which the cluster was restored, and so has no place in its log.
-  private var hasUndatedSnapshot = false
 
   /// kube-apiserver's note of its last compaction, which would name a revision of the old store.
   private static let compactionKey = Bytes("compact_rev_key".utf8)
@@ -52,7 +50,10 @@ package final class Rescue {
     guard Set(members.compactMap(\.log.cluster)).count <= 1 else {
       throw RescueError.differentClusters
     }
+    let ids = members.map(\.log.member).filter { $0 != .none }
+    guard Set(ids).count == ids.count else { throw RescueError.sameMember }
     log = MergedLog(members.map(\.log))
+    guard try log.isOfOneHistory() else { throw RescueError.differentClusters }
     for (number, member) in members.enumerated() {
       for database in member.databases {
         stored.add(database, of: number)
@@ -67,6 +68,10 @@ package final class Rescue {
     if stored.hasTooManyKeys { throw RescueError.tooManyKeys }
     if let cause = doubtOnEnd(of: members, replay) {
       replay.losses.append(LostWrites(after: replay.space.revisions.lowerBound, cause: cause))
+    }
+
+    if try members.indices.contains(where: { try hasLostFork(members[$0], number: $0) }) {
+      replay.losses.append(LostWrites(after: 0, cause: .fork))
     }
 
     report.damage = members.flatMap(\.damage) + stored.damage
@@ -104,20 +109,26 @@ package final class Rescue {
   // MARK: The replay
 
   private func add(_ snapshot: BoltSalvage, beside members: [DirectorySalvage]) throws {
-    // A member's ID changes with the cluster's token, and its log begins anew at a restore.
-    let known = Set(members.map(\.log.member)).subtracting([.none])
     guard let state = snapshot.trees().first?.state else { throw RescueError.foreignSnapshot }
+    let known = Set(members.map(\.log.member)).subtracting([.none])
     let isOwn = known.isEmpty || !known.isDisjoint(with: state.members.map(\.id))
-    let isOrigin = members.contains(where: \.followsRestore) && stored.trees.isEmpty
-    guard isOwn && log.fits(state) || isOrigin else { throw RescueError.foreignSnapshot }
-    hasUndatedSnapshot = !isOwn || !log.fits(state)
-    stored.add(snapshot, of: nil)
+    let followsRestore = members.contains(where: \.followsRestore)
+    let fits = isOwn && log.fits(state)
+    guard fits || followsRestore else { throw RescueError.foreignSnapshot }
+
+    let verdict = fits ? try SnapshotDating.compare(snapshot, with: log) : .contradicted
+    // Behind a gap, no key of the snapshot is taken for certain.
+    if verdict == .confirmed || verdict == .open && !followsRestore && stored.trees.isEmpty {
+      stored.add(snapshot, of: nil)
+    } else {
+      stored.addUndated(snapshot)
+      report.mayHaveOrigin = followsRestore && stored.trees.isEmpty
+    }
   }
 
   /// The tree that has applied most of the log. Of several, one that has its end.
   private var newestTree: StoredVersions.Tree? {
-    if hasUndatedSnapshot { return nil }
-    return stored.trees.max {
+    stored.trees.max {
       ($0.salvaged.state.consistentIndex, $0.revision ?? 0)
         < ($1.salvaged.state.consistentIndex, $1.revision ?? 0)
     }
@@ -126,8 +137,7 @@ package final class Rescue {
   /// - Parameter beginsEmpty: whether a log that has its first entry also has all data.
   private func replayed(_ members: [DirectorySalvage], beginsEmpty: Bool) throws -> Replay {
     let isEmpty = beginsEmpty && log.items.first?.index == LogIndex(1)
-    var replay = try Replay(
-      log, beside: stored, datedBy: hasUndatedSnapshot ? [] : stored.trees, beginsEmpty: isEmpty)
+    var replay = try Replay(log, beside: stored, beginsEmpty: isEmpty)
     let listed = newestTree?.salvaged.state.members.filter { !$0.isLearner }.map(\.id) ?? []
     replay.voters =
       listed.isEmpty ? members.reduce(into: []) { $0.formUnion($1.voters) } : Set(listed)
@@ -202,6 +212,16 @@ package final class Rescue {
     if 2 * given > replay.voters.count { return nil }
     return replay.voters.count > 1
       ? .otherMembers(given: given, voters: replay.voters.count) : .endOfLog
+  }
+
+  private func hasLostFork(_ member: DirectorySalvage, number: Int) throws -> Bool {
+    let applied = stored.trees.first { $0.member == number }?.salvaged.state.consistentIndex
+    return try member.forks.contains { fork in
+      try fork.entries.contains { place in
+        if fork.isSettledByDatabase, place.index <= applied ?? .zero { return false }
+        return try fork.source.entry(at: place).change?.transaction != nil
+      }
+    }
   }
 
   // MARK: The result
@@ -294,7 +314,7 @@ package final class Rescue {
     state.term = log.items.last?.place.term ?? former.term
     state.voters = replay.voters.isEmpty ? [MemberID(1)] : replay.voters.sorted()
     state.members = former.members
-    report.members = former.members
+    report.members = former.members.filter { replay.voters.contains($0.id) }
     // etcd refuses a version that it cannot parse, and sets both again.
     state.clusterVersion =
       former.clusterVersion.wholeMatch(of: /3\.\d\.0/) == nil ? "" : former.clusterVersion

@@ -26,6 +26,8 @@ package struct LostWrites: Hashable, Sendable {
     case pages
     /// The entries of the log that are missing or damaged.
     case hole(ClosedRange<LogIndex>)
+    /// etcd has dropped entries from its log, and has gone on without them.
+    case fork
     /// The log may have gone on.
     case endOfLog
     /// Too few members have a log with its end, and a majority acknowledges a write.
@@ -67,7 +69,9 @@ package struct RescueReport: Sendable {
   package internal(set) var doubtful: [DoubtfulKey] = []
   /// Whether some of etcd's own users or roles are lost.
   package internal(set) var lacksAccess = false
-  /// Those of the old cluster, if a database lists them.
+  /// Whether the given snapshot may be the one from which the cluster was restored.
+  package internal(set) var mayHaveOrigin = false
+  /// The voters of the old cluster, if a database lists them.
   package internal(set) var members: [SnapshotMember] = []
 
   /// Whether the result has every write that etcd may have acknowledged.
@@ -76,6 +80,7 @@ package struct RescueReport: Sendable {
 
 package enum RescueError: Error, Equatable, CustomStringConvertible {
   case differentClusters
+  case sameMember
   case foreignSnapshot
   case tooManyKeys
   case nothingFound
@@ -84,7 +89,10 @@ package enum RescueError: Error, Equatable, CustomStringConvertible {
 
   package var description: String {
     switch self {
-    case .differentClusters: "the directories belong to different clusters"
+    case .differentClusters:
+      "the directories belong to different clusters, or one is from before a restore"
+    case .sameMember:
+      "two directories are of the same member: give the older one's member/snap/db in --snapshot"
     case .foreignSnapshot:
       "the snapshot does not fit the directories: it is newer, of another cluster, or from before a restore"
     case .tooManyKeys: "the files have more than \(RescueLimits.rescuedKeys) keys"

@@ -44,6 +44,8 @@ final class StoredVersions {
     let found = database.trees()
     if found.isEmpty {
       damage.append("\(database.name) has no readable root page")
+    } else if !database.hasMetaPage {
+      damage.append("\(database.name) has no intact meta page")
     }
     for salvaged in found {
       var reading = TreeReading(salvaged)
@@ -63,6 +65,9 @@ final class StoredVersions {
     }
     databases.append(database)
   }
+
+  /// Takes a database of which it is unknown whether it has the same history. All its records are loose.
+  func addUndated(_ database: BoltSalvage) { databases.append(database) }
 
   /// Adds the records of free pages, and of those that damage has cut off from their tree.
   func addLooseRecords(through last: Int64) {

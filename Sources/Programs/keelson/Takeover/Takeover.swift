@@ -186,7 +186,12 @@ final class Takeover: Sendable {
 
   private func prepare(_ plan: TakeoverMachine.Plan) async throws {
     guard plan.source != etcd.member, let source = plan.cluster.member(plan.source) else {
-      return try await convert(plan, of: "this member") { [etcd] in try await etcd.page(for: $0) }
+      let path = machine.withLock { $0.isFenced } ? directory.etcdPath : directory.path
+      return try await convert(plan, of: "this member") { [etcd] in
+        do { return try await etcd.page(for: $0) } catch {
+          throw FlagError(description: "\(error)" + error.rescueAdvice(for: path))
+        }
+      }
     }
 
     var failure = ""

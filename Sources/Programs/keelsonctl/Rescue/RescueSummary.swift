@@ -109,7 +109,11 @@ struct RescueSummary {
         "etcd's database has no checksums, so a flipped bit could go unnoticed in"
           + " \(counted(report.unverifiedCount, "value")).")
     }
-    if !report.isComplete {
+    if report.mayHaveOrigin {
+      lines.append(
+        "This etcd was once restored, and nothing shows from which snapshot. If it was the given one, add --keep /."
+      )
+    } else if !report.isComplete {
       lines.append(
         "The directories of other members, or --snapshot with an older one, can add to it.")
     }
@@ -126,25 +130,25 @@ struct RescueSummary {
       "--initial-cluster", cluster.isEmpty ? "NAME=URL" : cluster.joined(separator: ","),
     ]
     let place =
-      members.count > 1 ? "each control plane node, all with this file" : "the control plane node"
-    let isOutvoted = report.lost.contains {
-      if case .otherMembers = $0.cause { true } else { false }
-    }
+      own == nil ? "each control plane node, all with this file" : "the control plane node"
+    let lacksMembers = report.lost.contains { $0.cause != .pages && $0.through == nil }
     let warning =
-      "If a majority of the members still runs, they have newer data: replace the dead member instead."
-    return (isOutvoted ? [warning] : []) + [
-      "Next, with kubeadm, on \(place):",
-      "  mv /etc/kubernetes/manifests /etc/kubernetes/manifests-stopped",
-      "  # Wait until 'crictl ps' shows neither etcd nor kube-apiserver\(members.count > 1 ? " on any node" : "").",
-      "  mv /var/lib/etcd /var/lib/etcd-damaged",
-      "  "
-        + ShellWord.line(
-          ["etcdutl", "snapshot", "restore", file, "--data-dir", "/var/lib/etcd"] + restore),
-      "  mv /etc/kubernetes/manifests-stopped /etc/kubernetes/manifests",
+      "If a majority of the members still runs, it has newer data: replace the dead member instead."
+    let steps = [
+      "mv /etc/kubernetes/manifests /etc/kubernetes/manifests-stopped",
+      "# Wait until 'crictl ps' shows neither etcd nor kube-apiserver\(own == nil ? " on any node" : "").",
+      ShellWord.line(
+        ["etcdutl", "snapshot", "restore", file, "--data-dir", "/var/lib/etcd/rescued"] + restore),
+      "mkdir /var/lib/etcd/damaged && mv /var/lib/etcd/member /var/lib/etcd/damaged/",
+      "mv /var/lib/etcd/rescued/member /var/lib/etcd/",
+      "mv /etc/kubernetes/manifests-stopped /etc/kubernetes/manifests",
     ]
-      + (own == nil
-        ? ["NAME and URL are the node's --name and --initial-advertise-peer-urls in etcd.yaml."]
-        : [])
+    let names = [
+      "NAME and URL are the node's --name and --initial-advertise-peer-urls in etcd.yaml.",
+      "--initial-cluster must list just the nodes on which you restore.",
+    ]
+    return (lacksMembers ? [warning] : []) + section("Next, with kubeadm, on \(place):", steps)
+      + (own == nil ? names : [])
   }
 }
 
@@ -155,6 +159,7 @@ extension LostWrites.Cause {
     case .pages: "their pages are damaged, and the log does not have them"
     case .hole(let entries):
       "the log lacks the entries \(entries.lowerBound) to \(entries.upperBound)"
+    case .fork: "etcd has dropped entries from its log, in a repair or with --force-new-cluster"
     case .endOfLog: "the end of the log is damaged or missing"
     case .otherMembers(let given, let voters):
       "of \(voters) members, \(given) \(given == 1 ? "has" : "have") shown a whole log, and another"

@@ -17,6 +17,8 @@ struct EtcdLog {
   private(set) var commit = LogIndex.zero
   /// Describes the torn write that ends the log, if any.
   private(set) var tornTail: String?
+  /// Where the last file's intact records end.
+  private var end: Int64 = 0
   /// The IDs in the metadata that starts each file.
   private(set) var member = MemberID.none
   private(set) var cluster = ClusterID(rawValue: 0)
@@ -59,11 +61,19 @@ struct EtcdLog {
         throw .corrupt(detail: "\(file.name): offset \(offset): \(reason)")
       }
     }
+    if case .whole(let offset) = ending { end = offset }
     guard case .torn(let offset, let reason) = ending else { return }
 
     let extent = "\(file.name): offset \(offset): \(reason)"
     guard number == files.count - 1 else { throw .corrupt(detail: extent) }
     tornTail = extent
+    end = offset
+  }
+
+  /// A torn write leaves the size of a file as it is. One that has shrunk may lack acknowledged writes.
+  func checkEnd() throws(SnapshotError) {
+    guard let file = files.last, try file.isCutOff(at: end) else { return }
+    throw .corrupt(detail: "\(file.name) was cut off, or the next file is missing")
   }
 
   private mutating func take(

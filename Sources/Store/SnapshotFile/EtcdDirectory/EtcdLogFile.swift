@@ -46,6 +46,8 @@ struct EtcdLogFile {
 
   /// The size of a disk sector. WAL files are preallocated with zeros, so a torn write leaves a sector of zeros.
   private static let sectorBytes: Int64 = 512
+  /// What etcd allocates for a new file.
+  private static let allocatedBytes: Int64 = 64_000_000
   private static let lengthBytes: Int64 = 8
   /// Far more than any request that etcd takes.
   private static let longestRecord: Int64 = 256 << 20
@@ -55,6 +57,8 @@ struct EtcdLogFile {
   let sequence: UInt64
   /// The index in the file name. The file's entries start at or after it.
   let firstIndex: LogIndex
+  /// Whether etcd has cut it at a damaged record, and kept the original as `NAME.broken`.
+  private(set) var isRepaired = false
   private let access: any RandomAccess
 
   init(name: String, sequence: UInt64, firstIndex: LogIndex, access: any RandomAccess) {
@@ -79,8 +83,16 @@ struct EtcdLogFile {
         EtcdLogFile(
           name: path + "/" + name, sequence: numbers.first, firstIndex: LogIndex(numbers.second),
           access: wrap(try FileAccess(path: path + "/" + name))))
+      files[files.count - 1].isRepaired = names.contains(name + ".broken")
     }
     return files
+  }
+
+  /// Whether the record at an offset, or the zeros that should stand there, are missing because the file has shrunk.
+  func isCutOff(at offset: Int64) throws(SnapshotError) -> Bool {
+    guard byteCount < Self.allocatedBytes, !isRepaired else { return false }
+    if case .cutOff = try step(at: offset) { return true }
+    return offset + Self.lengthBytes > byteCount
   }
 
   func read(at offset: Int64, upTo count: Int) throws(SnapshotError) -> Bytes {

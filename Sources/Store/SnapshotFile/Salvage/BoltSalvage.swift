@@ -54,6 +54,8 @@ package struct BoltSalvage {
     self.init(snapshot.database.access, named: name)
   }
 
+  package var hasMetaPage: Bool { !roots.isEmpty }
+
   /// Returns the trees of the last two transactions, newest first. bbolt overwrites no page of either.
   /// If both are lost, it returns the newest whose root page is still in the file.
   package func trees() -> [Tree] {

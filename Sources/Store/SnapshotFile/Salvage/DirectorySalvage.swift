@@ -5,9 +5,18 @@ package import KeelsonPrimitives
 /// The files of an etcd that may be damaged or missing. They are only read, and that etcd cannot start
 /// while this exists.
 package struct DirectorySalvage {
+  /// Entries that the member has logged, and that `log` has replaced by others.
+  package struct Fork {
+    package let source: LogSalvage
+    package let entries: [LogSalvage.Place]
+    /// Whether a database that is past them says what has become of them.
+    package let isSettledByDatabase: Bool
+  }
+
   /// The member's database, and the last one that it has received from a leader.
   package private(set) var databases: [BoltSalvage] = []
-  package let log: LogSalvage
+  package private(set) var log: LogSalvage
+  package private(set) var forks: [Fork] = []
   /// The voters in the newest `.snap` file.
   package private(set) var voters: Set<MemberID> = []
   /// Whether its data began as a snapshot of another cluster.
@@ -37,6 +46,10 @@ package struct DirectorySalvage {
       damage.append("\(logPath) has no file of etcd's log")
     }
     log = try LogSalvage(files, entriesMax: entriesMax)
+    if let repaired = files.lastIndex(where: \.isRepaired) {
+      try weigh(originalOf: repaired, among: files, entriesMax: entriesMax)
+    }
+    forks.append(Fork(source: log, entries: log.overwritten, isSettledByDatabase: true))
     damage += log.damage
 
     let marks = (try? EtcdSnapshotMark.all(in: snapPath)) ?? []
@@ -54,6 +67,30 @@ package struct DirectorySalvage {
     log = try LogSalvage(numbered, entriesMax: .max)
     damage = log.damage
     followsRestore = log.followsRestore
+  }
+
+  /// At its next start, etcd cuts a log off at a hole, and goes on from there. Of the two logs, this takes
+  /// the one with more entries of its own.
+  private mutating func weigh(originalOf number: Int, among files: [EtcdLogFile], entriesMax: Int)
+    throws(SnapshotError)
+  {
+    let name = files[number].name + ".broken"
+    let file = EtcdLogFile(
+      name: name, sequence: files[number].sequence, firstIndex: files[number].firstIndex,
+      access: ForgivingAccess(base: try FileAccess(path: name)))
+    let original = try LogSalvage(files[..<number] + [file], entriesMax: entriesMax)
+    let dropped = original.entries(missingIn: log)
+    let added = log.entries(missingIn: original)
+    guard dropped.count > added.count, let term = original.entries.last?.term else {
+      return forks.append(Fork(source: original, entries: dropped, isSettledByDatabase: false))
+    }
+
+    forks.append(Fork(source: log, entries: added, isSettledByDatabase: true))
+    log = original
+    // A database that etcd has rebuilt from the rest of its log would hide the dropped entries.
+    if log.entries.first?.index == LogIndex(1) {
+      databases.removeAll { $0.trees().first?.state.term ?? .zero > term }
+    }
   }
 
   /// A missing directory is damage like any other, but one that cannot be read is not.

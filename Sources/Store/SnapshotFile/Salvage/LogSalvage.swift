@@ -12,6 +12,8 @@ package struct LogSalvage {
 
   /// In the order of their indexes, which may have gaps.
   package private(set) var entries: [Place] = []
+  /// The entries that `--force-new-cluster` has overwritten. They may have been acknowledged.
+  private(set) var overwritten: [Place] = []
   /// The last index that the member is known to have seen committed.
   package private(set) var commit = LogIndex.zero
   package private(set) var member = MemberID.none
@@ -63,6 +65,14 @@ package struct LogSalvage {
     return entry
   }
 
+  /// Returns the entries that another log of the same member lacks, although it reaches back to them.
+  func entries(missingIn other: LogSalvage) -> [Place] {
+    let terms = Dictionary(other.entries.map { ($0.index, $0.term) }) { $1 }
+    return entries.filter {
+      terms[$0.index] != $0.term && $0.index >= other.entries.first?.index ?? .zero
+    }
+  }
+
   private mutating func note(_ finding: String) {
     isBehindHole = true
     hasItsEnd = false
@@ -78,7 +88,7 @@ package struct LogSalvage {
       note("\(file.name): offset \(offset): \(reason)")
     case .whole(let offset) where isLast:
       // etcd preallocates the file in which it writes, and a disk loses whole sectors.
-      if offset == file.byteCount {
+      if offset == file.byteCount, !file.isRepaired {
         note("\(file.name) was cut off, or the next file is missing")
       } else if offset % Self.sectorBytes == 0 {
         note("\(file.name) ends at offset \(offset), where sectors may have been zeroed")
@@ -99,6 +109,10 @@ package struct LogSalvage {
         dropEntries(from: commit.next)
       }
       isBehindHole = false
+      // A leader never overwrites its own entries.
+      if entries.last?.term == entry.term {
+        overwritten += entries.reversed().prefix { $0.index >= entry.index }
+      }
       dropEntries(from: entry.index)
       entries.append(
         Place(index: entry.index, term: entry.term, file: Int32(file), extent: record.extent))

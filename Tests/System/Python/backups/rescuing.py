@@ -8,6 +8,7 @@ import hashlib
 import json
 import os
 import random
+import re
 import shutil
 import struct
 import time
@@ -78,8 +79,8 @@ class Rescuing(Case):
         self.assertEqual(outcome.returncode, 0 if report["complete"] else 1, outcome.stderr)
         return report
 
-    def restored(self):
-        etcd = Etcd(self, self.folder / "restored")
+    def restored(self, etcd=None):
+        etcd = etcd or Etcd(self, self.folder / "restored")
         shutil.rmtree(etcd.data, ignore_errors=True)
         must_run(PEERS / "bin/etcdutl", "snapshot", "restore", self.result, f"--data-dir={etcd.data}", f"--name={etcd.name}",
                  f"--initial-cluster={etcd.name}={etcd.peer}", f"--initial-advertise-peer-urls={etcd.peer}")
@@ -226,17 +227,74 @@ class Command(Rescuing):
         self.assertEqual([self.etcdctl("--user=ann:a", "put", key, "y").returncode for key in ("ann/2", "b")], [0, 1])
         self.assertIn("leased", self.etcdctl("--user=root:r", "lease", "timetolive", lease, "--keys").stdout)
 
+    def fill(self, prefix, count=30):
+        for number in range(count):
+            self.etcd.call("kv/put", {"key": encoded(b"%s%d" % (prefix, number)), "value": encoded(prefix + b"x" * 2000)})
+        while self.etcd.ends_with_sector():
+            self.etcd.call("kv/put", {"key": encoded(prefix + b"0"), "value": encoded(prefix + b"x" * 2000)})
+        return values(self.etcd.keys())
+
+    def save(self, name):
+        must_run(PEERS / "bin/etcdctl", f"--endpoints={self.etcd.url}", "snapshot", "save", self.folder / name)
+        return self.folder / name
+
+    def check_advice(self, directory):
+        self.assertIn("keelsonctl rescue", self.error("snapshot", "restore", directory, f"--data-dir={directory}-new"))
+        takeover = run(PROGRAMS / "keelson", f"--data-dir={directory}", f"--listen-client-urls={self.etcd.url}", f"--listen-peer-urls={self.etcd.peer}")
+        self.assertIn("keelsonctl rescue", takeover.stderr)
+
+    def test_a_cut_log_or_a_bad_page_stops_the_others(self):
+        self.fill(b"a")
+        self.save("committed.db")
+        self.etcd.process.kill()
+        cut, zeroed = (copy_directory(self.etcd.data, self.folder / name) for name in ("cut", "zeroed"))
+        log, database = max(cut.glob("member/wal/*.wal")), zeroed / "member/snap/db"
+        os.truncate(log, used_bytes(log) // 2 // PAGE * PAGE)
+        for found in re.finditer(rb"\n\x03a15", database.read_bytes()):
+            overwrite(database, found.start() // PAGE * PAGE, bytes(PAGE))
+        for directory in cut, zeroed:
+            self.check_advice(directory)
+
+    def test_a_snapshot_from_before_a_restore_has_no_place_in_the_log(self):
+        self.fill(b"/old")
+        origin = self.save("origin.db")
+        self.etcd.process.kill()
+        shutil.copy(origin, self.result)
+        self.restored(self.etcd)
+        self.etcdctl("del", "/old1")
+        self.fill(b"new", 60)
+        later = self.save("later.db")
+        truth = self.fill(b"last")
+        self.etcd.process.kill()
+        (self.etcd.data / "member/snap/db").unlink()
+
+        for snapshot, flags, is_complete in (origin, ["--keep=/"], False), (later, [], True):
+            self.assertEqual(self.rescue(self.etcd.data, f"--snapshot={snapshot}", *flags)["complete"], is_complete)
+            self.assertEqual(values(read_snapshot(self.result)), truth)
+        self.assertIn("of the same member", self.error("rescue", self.etcd.data, copy_directory(self.etcd.data, self.folder / "copy"), self.folder / "x"))
+
+    def test_the_log_that_etcd_has_cut_is_read(self):
+        truth = self.fill(b"a", 60)
+        self.save("committed.db")
+        self.etcd.process.kill()
+        log = max(self.etcd.data.glob("member/wal/*.wal"))
+        overwrite(log, log.read_bytes().index(b"a30") // 512 * 512 + 512, bytes(512))
+        self.etcd.launch().process.wait_until(lambda: log.stat().st_size < 1 << 20)
+        self.etcd.process.kill()
+
+        self.assertTrue(self.rescue(self.etcd.data)["complete"])
+        self.assertEqual(values(read_snapshot(self.result)), truth)
+        (self.etcd.data / "member/snap/db").unlink()
+        self.assertFalse(self.rescue(self.etcd.data)["complete"])
+        self.assertIn(b"a59", read_snapshot(self.result))
+
     def test_a_hole_is_no_torn_end(self):
-        for number in range(30):
-            self.etcd.call("kv/put", {"key": encoded(b"%d" % number), "value": encoded(b"x" * 2000)})
-        self.etcd.keys()
+        self.fill(b"")
         self.etcd.process.kill()
         log = max(self.etcd.data.glob("member/wal/*.wal"))
         overwrite(log, used_bytes(log) // 2 // PAGE * PAGE, bytes(PAGE))
 
-        self.assertIn("keelsonctl rescue", self.error("snapshot", "restore", self.etcd.data, f"--data-dir={self.folder}/new"))
-        takeover = run(PROGRAMS / "keelson", f"--data-dir={self.etcd.data}", f"--listen-client-urls={self.etcd.url}", f"--listen-peer-urls={self.etcd.peer}")
-        self.assertIn("keelsonctl rescue", takeover.stderr)
+        self.check_advice(self.etcd.data)
         (self.etcd.data / "member/snap/db").unlink()
         self.assertIn("the log lacks the entries", self.rescue(self.etcd.data)["lost"][0]["reason"])
         self.assertIn(b"29", read_snapshot(self.result))
@@ -245,7 +303,7 @@ class Command(Rescuing):
         keys = [b"/other/configmaps/default/a", b"/other/rolebindings/default/a"]
         for key in keys:
             self.etcd.call("kv/put", {"key": encoded(key), "value": "AA=="})
-        must_run(PEERS / "bin/etcdctl", f"--endpoints={self.etcd.url}", "snapshot", "save", self.folder / "older.db")
+        self.save("older.db")
         self.etcd.process.kill()
         shutil.rmtree(self.etcd.data / "member/wal")
         (self.etcd.data / "member/snap/db").write_bytes(b"")
