@@ -17,7 +17,7 @@ struct DefaultRoleTests {
   @Test("a new cluster has them, with their aggregated rules")
   func start() throws {
     let cluster = try ControlledCluster()
-    #expect(cluster.names(in: "clusterroles").count == 74)
+    #expect(cluster.names(in: "clusterroles").count == 75)
     #expect(cluster.names(in: "roles").count == 7)
     #expect(cluster.refusals == [])
     let view = PolicyRule.all(of: try Self.role(cluster, "view"))

@@ -11,7 +11,22 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from harness import MAPS, OPEN_MEMBER, PEERS, PROGRAMS, Case, Client, EnvtestFiles, Pair, encryption, kubeconfig, must_run, named, run, until
+from harness import (
+    MAPS,
+    OPEN_MEMBER,
+    PEERS,
+    PROGRAMS,
+    Case,
+    Client,
+    EnvtestFiles,
+    Pair,
+    encryption,
+    kubeconfig,
+    must_run,
+    named,
+    run,
+    until,
+)
 from live_cluster import NAMESPACES, deployment, path
 
 CHART = Path(__file__).parents[2] / "Charts/storefront"
@@ -28,7 +43,9 @@ class Node:
         holder = case.start("unshare", "--net", "sh", "-c", "echo ready; exec sleep 3600")
         holder.wait_until(holder.log.read_text)
         self.inside = ["nsenter", f"--target={holder.child.pid}", "--net"]
-        must_run("ip", "link", "add", self.name, "up", "master", "nodes", "type", "veth", "peer", "name", "eth0", "netns", str(holder.child.pid))
+        must_run(
+            "ip", "link", "add", self.name, "up", "master", "nodes", "type", "veth", "peer", "name", "eth0", "netns", str(holder.child.pid)
+        )
         case.addCleanup(must_run, "ip", "link", "delete", self.name)
         must_run(*self.inside, "sh", "-c", f"ip link set lo up; ip link set eth0 up; ip address add {self.address}/24 dev eth0")
         self.pair = Pair(case.folder / self.name, case.etcd_ca, "serverAuth", hosts=f"IP:127.0.0.1,IP:{self.address}")
@@ -107,7 +124,9 @@ class Writer:
             self.made[int(result["metadata"]["resourceVersion"])] = self.user
 
     def run(self, count):
-        actions = [self.create] * 5 + [self.patch] * 3 + [self.replace] * 3 + [self.scale] * 2 + [self.delete] * 2 + [self.sweep, self.dry_run]
+        actions = (
+            [self.create] * 5 + [self.patch] * 3 + [self.replace] * 3 + [self.scale] * 2 + [self.delete] * 2 + [self.sweep, self.dry_run]
+        )
         while len(self.made) < count:
             self.random.choice(actions)(f"{self.maps}/c{self.random.randrange(8)}")
         self.connection.close()
@@ -182,15 +201,21 @@ class Observed(Case):
     def race_in(self, namespace, nodes, count):
         admin = nodes[0].client()
         admin.create(NAMESPACES, named(namespace))
-        first = max(int(admin.create(path("deployments", namespace), deployment(name))["metadata"]["resourceVersion"]) for name in ("d0", "d1"))
+        first = max(
+            int(admin.create(path("deployments", namespace), deployment(name))["metadata"]["resourceVersion"]) for name in ("d0", "d1")
+        )
         writers = [Writer(nodes[index % len(nodes)].client(user), user, namespace, os.environ["SEED"]) for index, user in enumerate(USERS)]
         with ThreadPoolExecutor(len(writers)) as pool:
             list(pool.map(lambda writer: writer.run(count // len(writers)), writers))
 
-        made = {uid: writer.user for writer in writers for uid in writer.swept} | {key: user for each in writers for key, user in each.made.items()}
+        made = {uid: writer.user for writer in writers for uid in writer.swept} | {
+            key: user for each in writers for key, user in each.made.items()
+        }
         uids = {revision: uid for writer in writers for revision, uid in writer.uids.items()}
-        histories = [[(change["revision"], change["action"], change["name"], observed_user(change)) for change in node.changes("-n", namespace)]
-                     for node in nodes]
+        histories = [
+            [(change["revision"], change["action"], change["name"], observed_user(change)) for change in node.changes("-n", namespace)]
+            for node in nodes
+        ]
         self.assertEqual(histories, histories[:1] * len(nodes))
 
         outcomes, living = Counter(), {}
@@ -267,10 +292,14 @@ class OneMember(Observed):
         time.sleep(1.5)
         node.member.child.send_signal(signal.SIGCONT)
         records, record = path("secrets", "shop"), "sh.helm.release.v1.web.v9"
-        start = node.client("dai").create(records, {"metadata": {"name": record, "labels": {"status": "pending-upgrade"}}})["metadata"]["resourceVersion"]
+        start = node.client("dai").create(records, {"metadata": {"name": record, "labels": {"status": "pending-upgrade"}}})["metadata"][
+            "resourceVersion"
+        ]
         node.client("dai").must("PATCH", path("services", "shop") + "/web?fieldManager=helm", {"metadata": {"labels": {"part": "yes"}}})
         node.observe(self.ca)
-        end = node.client("dai").must("PATCH", f"{records}/{record}", {"metadata": {"labels": {"status": "deployed"}}})["metadata"]["resourceVersion"]
+        end = node.client("dai").must("PATCH", f"{records}/{record}", {"metadata": {"labels": {"status": "deployed"}}})["metadata"][
+            "resourceVersion"
+        ]
         for revision in int(start) - 1, int(end) - 1:
             with self.assertRaisesRegex(AssertionError, "only a part of a Helm command"):
                 node.control("kube", "undo", f"--revision={revision}", "--author=dai", "--dry-run")
@@ -285,7 +314,9 @@ class OneMember(Observed):
         admin.create("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", named(
             "operator", roleRef={"kind": "ClusterRole", "name": "cluster-admin"},
             subjects=[{"kind": "ServiceAccount", "namespace": "shop", "name": "default"}]))
-        own = admin.create(path("pods", "shop"), named("operator", spec={"serviceAccountName": "default", "containers": [{"name": "c", "image": "i"}]}))
+        own = admin.create(
+            path("pods", "shop"), named("operator", spec={"serviceAccountName": "default", "containers": [{"name": "c", "image": "i"}]})
+        )
         request = {"spec": {"boundObjectRef": {"apiVersion": "v1", "kind": "Pod", "name": own["metadata"]["name"]}}}
         token = admin.create(path("serviceaccounts", "shop") + "/default/token", request)["status"]["token"]
 
@@ -293,7 +324,9 @@ class OneMember(Observed):
         until(lambda: node.client(token=token).status(MAPS + "/pruned", "DELETE") == 200, "the binding")
         admin.create(MAPS, named("mistake"))
         self.assertEqual(node.changes("-n", "default")[-2]["author"]["manager"], "observed in operator")
-        self.assertIn("pruned in default look like a program's", node.control("kube", "undo", f"--revision={revision}", "-n", "default", "--yes"))
+        self.assertIn(
+            "pruned in default look like a program's", node.control("kube", "undo", f"--revision={revision}", "-n", "default", "--yes")
+        )
         self.assertEqual([admin.status(f"{MAPS}/{name}") for name in ("pruned", "mistake")], [404, 404])
 
     def test_of_encrypted_objects_only_plain_secrets_get_an_author(self):
@@ -312,7 +345,9 @@ class OneMember(Observed):
                 node.client(user).must("PATCH", path(resource, "default") + "/a", {"metadata": labels})
             pipeline.must("DELETE", path(resource, "default") + "/a")
             self.assertEqual(
-                [observed_user(change) for change in node.changes(resource, "-n", "default")], [*users, "system:serviceaccount:kube-system:ci"])
+                [observed_user(change) for change in node.changes(resource, "-n", "default")],
+                [*users, "system:serviceaccount:kube-system:ci"],
+            )
 
 
 class ThreeMembers(Observed):

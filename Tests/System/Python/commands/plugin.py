@@ -129,7 +129,7 @@ class Rights(Commands):
 
         # Every right in a namespace is not enough for a write that skips admission.
         self.command("kubectl delete configmap settings")
-        self.assertIn('cannot recover resource "history"', ann("recover configmap/settings --yes", code=1).stderr)
+        self.assertIn("needs the verb recover", ann("recover configmap/settings --yes", code=1).stderr)
         self.grant("rescuer", "recover", "history")
         self.assertIn("1 object recovered", ann("recover configmap/settings --yes").stdout)
 

@@ -56,7 +56,7 @@ class AtMember(Users):
 
             before = self.state()
             again = run(f"user {name} -n {name} --clusterrole edit")
-            self.assertEqual((again.stdout, again.stderr.count("Kept")), (first.stdout, 2))
+            self.assertEqual((again.stdout, again.stderr.count("Kept")), (first.stdout, 3))
             self.assertNotIn("Warning", again.stderr)
             self.assertEqual(self.state(), before)
 

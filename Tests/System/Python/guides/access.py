@@ -31,7 +31,10 @@ class AddUsersAndTeams(guide.Guide):
     before = {"kubectl keelson user ann": "eventually kubectl get configmap/kube-root-ca.crt serviceaccount/default -n shop"}
     codes = {"can bob": 1}
     # The reader of a test is root.
-    values = {'"$USER"': "root", "undo 231.4e07a1": "undo $(kubectl keelson history --since 15m configmaps -n shop -o json | jq -r '.items[-1].id')"}
+    values = {
+        '"$USER"': "root",
+        "undo 231.4e07a1": "undo $(kubectl keelson history --since 15m configmaps -n shop -o json | jq -r '.items[-1].id')",
+    }
     check = """
         kubectl get namespaces
         fails setpriv --reuid 1000 keelsonctl --endpoints unix:///var/lib/keelson/etcd.sock --dial-timeout 1s get /registry/ --prefix
@@ -236,7 +239,9 @@ class Permissions(guide.Guide):
         export KUBECONFIG=ann.kubeconfig
         kubectl keelson apply -f release.yaml --applyset shop --wait
         kubectl keelson usage -n shop
-        for command in status 'usage -A' 'undo --since 1m -n default' 'recover cm/settings' 'user bob' check-access; do prints forbidden kubectl keelson $command; done
+        for command in status 'usage -A' 'undo --since 1m -n default' 'recover cm/settings' 'user bob' check-access; do
+          prints forbidden kubectl keelson $command
+        done
 
         eventually kubectl --kubeconfig .kube/config get clusterrole keelson:backup-viewer
         kubectl --kubeconfig .kube/config create clusterrolebinding viewer --clusterrole keelson:backup-viewer --user ann

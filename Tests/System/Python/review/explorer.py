@@ -461,7 +461,11 @@ class Explorer:
     def recover(self):
         self.once("POST", "/apis/keelson.dev/v1/recover", {"objects": [{"resource": "clusterrolebindings", "name": "former"}]})
         # An undo with the subject's own rights must open no path, so the review has no step for it.
-        undo = {"objects": [{"resource": "rolebindings", "namespace": NAMESPACES[0], "name": "former"}], "at": self.world.before_deletion, "undo": {}}
+        undo = {
+            "objects": [{"resource": "rolebindings", "namespace": NAMESPACES[0], "name": "former"}],
+            "at": self.world.before_deletion,
+            "undo": {},
+        }
         self.once("POST", f"/apis/keelson.dev/v1/undo?namespace={NAMESPACES[0]}", undo)
 
     def apply(self):

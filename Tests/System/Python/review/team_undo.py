@@ -45,8 +45,17 @@ class Team(Case):
     def forbid(self, name, expression):
         rules = [{"apiGroups": ["*"], "apiVersions": ["*"], "operations": ["CREATE", "UPDATE", "DELETE"], "resources": ["*"]}]
         condition = {"name": "ann", "expression": "request.userInfo.username == 'ann'"}
-        self.cluster.create(POLICIES + "ies", named(name, spec={
-            "matchConstraints": {"resourceRules": rules}, "matchConditions": [condition], "validations": [{"expression": f"!({expression})"}]}))
+        self.cluster.create(
+            POLICIES + "ies",
+            named(
+                name,
+                spec={
+                    "matchConstraints": {"resourceRules": rules},
+                    "matchConditions": [condition],
+                    "validations": [{"expression": f"!({expression})"}],
+                },
+            ),
+        )
         self.cluster.create(POLICIES + "ybindings", named(name, spec={"policyName": name, "validationActions": ["Deny"]}))
 
 
@@ -64,14 +73,20 @@ class Accidents(Team):
         account = self.ann.create(core("serviceaccounts", "shop"), named("ci"))
         token = self.cluster.token_of("ci", "shop")
         address = self.ann.create(core("services", "shop"), named("web", spec={"type": "NodePort", "ports": [{"port": 80}]}))["spec"]
-        self.ann.create(path("jobs", "shop"), named("waits", spec={"template": template() | {"spec": template()["spec"] | {"restartPolicy": "Never"}}}))
+        self.ann.create(
+            path("jobs", "shop"), named("waits", spec={"template": template() | {"spec": template()["spec"] | {"restartPolicy": "Never"}}})
+        )
         for each in "configmaps/owner", "serviceaccounts/ci", "services/web":
             self.ann.must("DELETE", core(each, "shop") + "?fieldManager=kubectl")
         self.ann.must("DELETE", path("jobs", "shop") + "/waits?propagationPolicy=Background")
         until(lambda: self.ann.status(core("secrets/child", "shop")) == 404, "the garbage collector")
 
-        listed = must_run(PROGRAMS / "keelsonctl", "kube", "history", "--since=1h", "-o", "json", f"--kubeconfig={self.cluster.config_of('ann', 'shop')}")
-        deletions = [change["revision"] for item in json.loads(listed)["items"] for change in item["changes"] if change["action"] == "deleted"]
+        listed = must_run(
+            PROGRAMS / "keelsonctl", "kube", "history", "--since=1h", "-o", "json", f"--kubeconfig={self.cluster.config_of('ann', 'shop')}"
+        )
+        deletions = [
+            change["revision"] for item in json.loads(listed)["items"] for change in item["changes"] if change["action"] == "deleted"
+        ]
         period = f"--revision={min(deletions) - 1}"
         self.assertIn("5 objects would be recovered", self.undo(period, "--dry-run"))
         self.assertEqual(self.ann.status(core("configmaps/owner", "shop")), 404)
@@ -143,7 +158,9 @@ class Accidents(Team):
         self.ann.create(core("configmaps", "shop"), named("child"))
         before_patch = self.period()
         reference = {"apiVersion": "v1", "kind": "ConfigMap", "name": "owner", "uid": owner["metadata"]["uid"]}
-        patched = self.ann.must("PATCH", core("configmaps/child", "shop"), {"metadata": {"ownerReferences": [reference]}})["metadata"]["resourceVersion"]
+        patched = self.ann.must("PATCH", core("configmaps/child", "shop"), {"metadata": {"ownerReferences": [reference]}})["metadata"][
+            "resourceVersion"
+        ]
         self.ann.must("DELETE", core("configmaps/owner", "shop"))
         until(lambda: self.ann.status(core("configmaps/child", "shop")) == 404, "the garbage collector")
 
@@ -212,7 +229,9 @@ class Accidents(Team):
 
     def test_a_new_user_can_undo_a_helm_command(self):
         config = self.folder / "bob.kubeconfig"
-        self.cluster.ctl("kube", "user", "bob", "-n", "shop", "--clusterrole=edit", f"--out={config}", f"--kubeconfig={self.cluster.kubeconfig}")
+        self.cluster.ctl(
+            "kube", "user", "bob", "-n", "shop", "--clusterrole=edit", f"--out={config}", f"--kubeconfig={self.cluster.kubeconfig}"
+        )
         chart = self.folder / "chart"
 
         def helm(*words):
@@ -242,11 +261,15 @@ class Model(Team):
         draw = self.random
         value = f"value-{resource}-{draw.randrange(10**9)}"
         fields = {
-            "deployments": lambda: {"spec": {"selector": {"matchLabels": {"app": "web"}}, "template": template(image=draw.choice(["web", "banned"]))}},
+            "deployments": lambda: {
+                "spec": {"selector": {"matchLabels": {"app": "web"}}, "template": template(image=draw.choice(["web", "banned"]))}
+            },
             "roles": lambda: {"rules": [rule(draw.choice(self.VERBS), draw.choice(self.RESOURCES[:3]))]},
             "rolebindings": lambda: binding(name, "view" if name.endswith("0") else "keelson:history-reader", draw.choice(["bob", "eve"])),
         }.get(resource, dict)()
-        return fields | {"metadata": {"name": name, "labels": {"tier": draw.choice(["open", "open", "locked"])}, "annotations": {"note": value}}}
+        return fields | {
+            "metadata": {"name": name, "labels": {"tier": draw.choice(["open", "open", "locked"])}, "annotations": {"note": value}}
+        }
 
     def everywhere(self, method, resource, name, body=None):
         for namespace in self.twins:
@@ -294,7 +317,9 @@ class Model(Team):
         after = self.state(own)
         hidden = [key for key in names if "list" not in rights[key[0]]]
         left = self.undo_by_hand(twin, [key for key in names if key not in hidden], before, after)
-        output = self.undo(period, "--diff", "--yes", "--restore-credentials", namespace=own, code=1 if left or self.state(twin) == after else 0)
+        output = self.undo(
+            period, "--diff", "--yes", "--restore-credentials", namespace=own, code=1 if left or self.state(twin) == after else 0
+        )
 
         self.assertEqual(self.state(own), self.state(twin), output)
         for _, name in left:

@@ -100,7 +100,7 @@ class Undoing(Case):
         self.assertIn("is empty", self.undo(start, "-l", " ", "--yes", self.api, code=1))
         self.assertIn("ends before it starts", self.undo(start, "--until-revision=2", "--yes", code=1))
         as_eve = f"--kubeconfig={self.cluster.config_of('eve')}"
-        self.assertIn('cannot recover resource "history"', self.undo(start, "--yes", as_eve, code=1))
+        self.assertIn('cannot read resource "history"', self.undo(start, "--yes", as_eve, code=1))
         request = {"objects": [{"resource": "*"}], "at": "2", "undo": {"autor": "ann"}}
         self.assertEqual(self.cluster.status("/apis/keelson.dev/v1/recover", "POST", request), 400)
         self.assertEqual(self.state(), broken)

@@ -64,7 +64,9 @@ class World:
             body = manifest("ClusterRoleBinding", binding(name, role, "group/system:authenticated"))
             cluster.must("POST", "/apis/keelson.dev/v1/apply?applySet=access&prune=true&allow=prune-most", body)
         # So could an undo in a namespace.
-        former = self.admin.call("POST", rbac("rolebindings", NAMESPACES[0]), binding("former", "cluster-admin", "group/system:authenticated"))
+        former = self.admin.call(
+            "POST", rbac("rolebindings", NAMESPACES[0]), binding("former", "cluster-admin", "group/system:authenticated")
+        )
         self.before_deletion = former.content["metadata"]["resourceVersion"]
         cluster.must("DELETE", rbac("rolebindings/former", NAMESPACES[0]))
         self.wait_for_aggregation()
