@@ -66,12 +66,9 @@ package final class Rescue {
 
     var replay = try replayed(members, beginsEmpty: !members.contains(where: \.followsRestore))
     if stored.hasTooManyKeys { throw RescueError.tooManyKeys }
-    if let cause = doubtOnEnd(of: members, replay) {
-      replay.losses.append(LostWrites(after: replay.space.revisions.lowerBound, cause: cause))
-    }
-
-    if try members.indices.contains(where: { try hasLostFork(members[$0], number: $0) }) {
-      replay.losses.append(LostWrites(after: 0, cause: .fork))
+    if let cause = try doubtOnEnd(of: members, replay) {
+      let after = cause == .fork ? 0 : replay.space.revisions.lowerBound
+      replay.losses.append(LostWrites(after: after, cause: cause))
     }
 
     report.damage = members.flatMap(\.damage) + stored.damage
@@ -198,30 +195,34 @@ package final class Rescue {
   }
 
   /// Returns nil if a majority of the voters has a log that ends as it should.
-  private func doubtOnEnd(of members: [DirectorySalvage], _ replay: Replay) -> LostWrites.Cause? {
-    let whole = members.enumerated().filter { number, member in
-      // A database that is ahead of its log shows that the log has lost its end.
-      let applied = stored.trees.filter { $0.member == number }.map(
-        \.salvaged.state.consistentIndex)
-      return member.log.hasItsEnd
-        && member.log.entries.last?.index ?? .zero >= applied.first ?? .zero
-    }
-    if whole.isEmpty { return .endOfLog }
-
-    let given = Set(whole.map(\.element.log.member)).intersection(replay.voters).count
-    if 2 * given > replay.voters.count { return nil }
-    return replay.voters.count > 1
-      ? .otherMembers(given: given, voters: replay.voters.count) : .endOfLog
-  }
-
-  private func hasLostFork(_ member: DirectorySalvage, number: Int) throws -> Bool {
-    let applied = stored.trees.first { $0.member == number }?.salvaged.state.consistentIndex
-    return try member.forks.contains { fork in
-      try fork.entries.contains { place in
-        if fork.isSettledByDatabase, place.index <= applied ?? .zero { return false }
-        return try fork.source.entry(at: place).change?.transaction != nil
+  private func doubtOnEnd(of members: [DirectorySalvage], _ replay: Replay) throws -> LostWrites
+    .Cause?
+  {
+    var whole: Set<MemberID> = []
+    var hasFork = false
+    for (number, member) in members.enumerated() {
+      let applied =
+        stored.trees.first { $0.member == number }?.salvaged.state.consistentIndex ?? .zero
+      if try member.hasForgotten
+        || member.abandoned.contains(where: { try $0.writes(after: applied) })
+      {
+        hasFork = true
+        continue
+      }
+      // A database that is ahead of its log shows that the log has lost its end. A start of etcd alone
+      // does not make a torn end whole.
+      if member.log.hasItsEnd, member.log.entries.last?.index ?? .zero >= applied,
+        try member.afterTear?.writes(after: .zero) != false
+      {
+        whole.insert(member.log.member)
       }
     }
+
+    let given = whole.intersection(replay.voters).count
+    if 2 * given > replay.voters.count { return nil }
+    if hasFork { return .fork }
+    return replay.voters.count > 1 && !whole.isEmpty
+      ? .otherMembers(given: given, voters: replay.voters.count) : .endOfLog
   }
 
   // MARK: The result
@@ -240,8 +241,9 @@ package final class Rescue {
         report.doubtful.append(.init(key: key, doubt: .uncertainWrite, isIncluded: false))
         continue
       }
-      var doubt = state.isFromSnapshot && isLaterLost ? .mayBeDeleted : state.doubt
       let isVerified = version.isFromLog || state.isVerified
+      let isGuess = state.isFromSnapshot && isLaterLost || !isVerified && stored.isUndated(version)
+      var doubt = isGuess ? .mayBeDeleted : state.doubt
       if !isVerified, let flaw = try flaw(in: version, at: key) {
         doubt = flaw == .damaged ? flaw : doubt ?? flaw
         // The bits of the key may have flipped, so that another one is missing.
@@ -342,6 +344,12 @@ package final class Rescue {
           "a value has changed between two reads. If the disk is failing, copy the directory first")
     }
     return value
+  }
+}
+
+extension DirectorySalvage.Branch {
+  fileprivate func writes(after index: LogIndex) throws -> Bool {
+    try entries.contains { try $0.index > index && source.entry(at: $0).change?.transaction != nil }
   }
 }
 

@@ -15,29 +15,61 @@ enum SnapshotDating {
     case open
   }
 
-  private static let comparedPuts = 32
+  /// The last request for a key.
+  private struct Write {
+    /// Nil for a deletion.
+    let value: KeyVersion.Fingerprint?
+    /// Whether it may have failed, or a lease may have ended it.
+    let mayBeVoid: Bool
+  }
+
+  private static let comparedKeys = 1_000
 
   static func compare(_ snapshot: BoltSalvage, with log: MergedLog) throws -> Verdict {
     var snapshot = snapshot
     guard let tree = snapshot.trees().first else { return .contradicted }
-    var expected: [Bytes: [KeyVersion.Fingerprint]] = [:]
-    var count = 0
-    for position in log.items.indices.reversed()
-    where count < comparedPuts && log.items[position].index <= tree.state.consistentIndex {
-      for put in try log.entry(at: position).change?.transaction?.puts ?? [] {
-        expected[put.key, default: []].append(.init(put.value))
-        count += 1
-      }
-    }
-    if count == 0 { return .open }
+    let writes = try lastWrites(in: log, through: tree.state.consistentIndex)
+    if writes.isEmpty { return .open }
 
+    var values: [Bytes: KeyVersion.Fingerprint] = [:]
     snapshot.forEachFinding(in: tree) { finding in
       guard case .record(let record, _) = finding, let pair = StoredPair(record),
-        let index = expected[pair.key]?.firstIndex(of: .init(pair.value))
+        writes[pair.key] != nil
       else { return }
-      expected[pair.key]?.remove(at: index)
+      values[pair.key] = record.isTombstone ? nil : .init(pair.value)
     }
-    // Some requests have failed, and two timelines can share a few values.
-    return 2 * expected.values.joined().count < count ? .confirmed : .contradicted
+    let differing = writes.filter { values[$0.key] != $0.value.value }.values
+    // Any snapshot lacks most keys, so a deletion can only contradict.
+    let confirming = writes.count { $0.value.value != nil && values[$0.key] == $0.value.value }
+    return differing.allSatisfy(\.mayBeVoid) && confirming > differing.count
+      ? .confirmed : .contradicted
+  }
+
+  /// Reads backwards, as far as it can tell which keys a request has written.
+  private static func lastWrites(in log: MergedLog, through last: LogIndex) throws -> [Bytes: Write]
+  {
+    var writes: [Bytes: Write] = [:]
+    var next = last
+    for position in log.items.indices.reversed() where log.items[position].index <= last {
+      guard log.items[position].index == next, writes.count < comparedKeys else { break }
+      next = LogIndex(max(next.rawValue, 1) - 1)
+      guard let transaction = try log.entry(at: position).change?.transaction else { continue }
+
+      let mayFail = !transaction.comparisons.isEmpty
+      for step in transaction.success + transaction.failure {
+        switch step {
+        case .put(let put) where writes[put.key] == nil:
+          writes[put.key] = Write(
+            value: .init(put.value), mayBeVoid: mayFail || put.lease != .none || put.ignoresValue)
+        case .deleteRange(let deletion):
+          guard deletion.keys.isSingleKey else { return writes }
+          writes[deletion.keys.key] =
+            writes[deletion.keys.key] ?? Write(value: nil, mayBeVoid: mayFail)
+        case .transaction: return writes
+        case .put, .range: break
+        }
+      }
+    }
+    return writes
   }
 }

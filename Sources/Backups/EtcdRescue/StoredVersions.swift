@@ -37,6 +37,7 @@ final class StoredVersions {
   /// The highest revision of any record.
   private(set) var highest: Int64 = 1
   private(set) var hasTooManyKeys = false
+  private var undated: Int?
 
   /// Reads the newest tree of a database and, if that is damaged, the one before.
   func add(_ database: BoltSalvage, of member: Int?) {
@@ -67,7 +68,14 @@ final class StoredVersions {
   }
 
   /// Takes a database of which it is unknown whether it has the same history. All its records are loose.
-  func addUndated(_ database: BoltSalvage) { databases.append(database) }
+  func addUndated(_ database: BoltSalvage) {
+    undated = databases.count
+    databases.append(database)
+  }
+
+  func isUndated(_ version: KeyVersion) -> Bool {
+    if case .page(let database, _) = version.place { Int(database) == undated } else { false }
+  }
 
   /// Adds the records of free pages, and of those that damage has cut off from their tree.
   func addLooseRecords(through last: Int64) {

@@ -63,7 +63,7 @@ public struct EtcdDirectory {
       voters = (applied, Set(state.voters.isEmpty ? listed : state.voters))
     }
     var log = try EtcdLog(files, after: min(applied, voters.index))
-    try log.checkEnd()
+    try log.checkEnd(isAlone: state.members.count { !$0.isLearner } <= 1)
     if let mark = marks.last { log.dropEntries(supersededBy: mark) }
 
     // A follower may have applied entries that it has not logged yet.

@@ -70,9 +70,20 @@ struct EtcdLog {
     end = offset
   }
 
-  /// A torn write leaves the size of a file as it is. One that has shrunk may lack acknowledged writes.
-  func checkEnd() throws(SnapshotError) {
-    guard let file = files.last, try file.isCutOff(at: end) else { return }
+  /// Throws if the log has lost more than an unfinished last write, which leaves a file's size as it is.
+  /// - Parameter isAlone: whether no other member can have sent the entries again that a repair has dropped.
+  func checkEnd(isAlone: Bool) throws(SnapshotError) {
+    for file in files where file.isRepaired && isAlone {
+      let repair = try EtcdLogRepair(of: file)
+      guard repair.hasDroppedEntries else { continue }
+      throw .corrupt(
+        detail: "etcd has dropped entries from its log, and left \(repair.original.name)")
+    }
+
+    // A disk cuts no file between two records within a sector, but a repair does.
+    guard let file = files.last, try file.isCutOff(at: end),
+      end < file.byteCount || end % EtcdLogFile.sectorBytes == 0
+    else { return }
     throw .corrupt(detail: "\(file.name) was cut off, or the next file is missing")
   }
 

@@ -45,7 +45,7 @@ struct EtcdLogFile {
   }
 
   /// The size of a disk sector. WAL files are preallocated with zeros, so a torn write leaves a sector of zeros.
-  private static let sectorBytes: Int64 = 512
+  static let sectorBytes: Int64 = 512
   /// What etcd allocates for a new file.
   private static let allocatedBytes: Int64 = 64_000_000
   private static let lengthBytes: Int64 = 8
@@ -57,7 +57,7 @@ struct EtcdLogFile {
   let sequence: UInt64
   /// The index in the file name. The file's entries start at or after it.
   let firstIndex: LogIndex
-  /// Whether etcd has cut it at a damaged record, and kept the original as `NAME.broken`.
+  /// Whether it has an `EtcdLogRepair`. Such a file has lost its preallocated zeros.
   private(set) var isRepaired = false
   private let access: any RandomAccess
 

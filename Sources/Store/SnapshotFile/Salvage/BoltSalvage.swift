@@ -28,6 +28,8 @@ package struct BoltSalvage {
   }
 
   package let name: String
+  /// The index after which it has applied other entries than its log has.
+  var forkIndex = LogIndex(.max)
   private let access: any RandomAccess
   private let reader: BoltReader
   /// The root pages of the valid meta pages, newest first.
@@ -193,6 +195,7 @@ package struct BoltSalvage {
         return true
       }
     } catch { return nil }
+    tree.state.consistentIndex = min(tree.state.consistentIndex, forkIndex)
     return tree.records.isEmpty || lacksPosition ? nil : tree
   }
 

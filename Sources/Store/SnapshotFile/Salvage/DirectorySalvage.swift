@@ -5,18 +5,21 @@ package import KeelsonPrimitives
 /// The files of an etcd that may be damaged or missing. They are only read, and that etcd cannot start
 /// while this exists.
 package struct DirectorySalvage {
-  /// Entries that the member has logged, and that `log` has replaced by others.
-  package struct Fork {
+  /// Entries of the member.
+  package struct Branch {
     package let source: LogSalvage
     package let entries: [LogSalvage.Place]
-    /// Whether a database that is past them says what has become of them.
-    package let isSettledByDatabase: Bool
   }
 
   /// The member's database, and the last one that it has received from a leader.
   package private(set) var databases: [BoltSalvage] = []
   package private(set) var log: LogSalvage
-  package private(set) var forks: [Fork] = []
+  /// What `log` has other entries in place of. A database that is past them says what has become of them.
+  package private(set) var abandoned: [Branch] = []
+  /// What etcd has logged since it cut off an end that looked torn.
+  package private(set) var afterTear: Branch?
+  /// Whether etcd has gone on without entries that it may have acknowledged.
+  package private(set) var hasForgotten = false
   /// The voters in the newest `.snap` file.
   package private(set) var voters: Set<MemberID> = []
   /// Whether its data began as a snapshot of another cluster.
@@ -46,10 +49,10 @@ package struct DirectorySalvage {
       damage.append("\(logPath) has no file of etcd's log")
     }
     log = try LogSalvage(files, entriesMax: entriesMax)
-    if let repaired = files.lastIndex(where: \.isRepaired) {
-      try weigh(originalOf: repaired, among: files, entriesMax: entriesMax)
+    for number in files.indices.reversed() where files[number].isRepaired {
+      try chooseBranch(at: files[number], after: files[..<number], entriesMax: entriesMax)
     }
-    forks.append(Fork(source: log, entries: log.overwritten, isSettledByDatabase: true))
+    abandoned.append(Branch(source: log, entries: log.overwritten))
     damage += log.damage
 
     let marks = (try? EtcdSnapshotMark.all(in: snapPath)) ?? []
@@ -69,27 +72,33 @@ package struct DirectorySalvage {
     followsRestore = log.followsRestore
   }
 
-  /// At its next start, etcd cuts a log off at a hole, and goes on from there. Of the two logs, this takes
-  /// the one with more entries of its own.
-  private mutating func weigh(originalOf number: Int, among files: [EtcdLogFile], entriesMax: Int)
+  /// A repair forks the log. This takes the branch with more entries.
+  private mutating func chooseBranch(
+    at file: EtcdLogFile, after earlier: ArraySlice<EtcdLogFile>, entriesMax: Int
+  )
     throws(SnapshotError)
   {
-    let name = files[number].name + ".broken"
-    let file = EtcdLogFile(
-      name: name, sequence: files[number].sequence, firstIndex: files[number].firstIndex,
-      access: ForgivingAccess(base: try FileAccess(path: name)))
-    let original = try LogSalvage(files[..<number] + [file], entriesMax: entriesMax)
-    let dropped = original.entries(missingIn: log)
-    let added = log.entries(missingIn: original)
-    guard dropped.count > added.count, let term = original.entries.last?.term else {
-      return forks.append(Fork(source: original, entries: dropped, isSettledByDatabase: false))
+    let repair = try EtcdLogRepair(of: file) { ForgivingAccess(base: $0) }
+    let original = try LogSalvage(earlier + [repair.original], entriesMax: entriesMax)
+    let added = Branch(source: log, entries: log.entries(missingIn: original))
+    guard repair.hasDroppedEntries else {
+      afterTear = afterTear ?? added
+      return
+    }
+    guard original.entries(missingIn: log).count > added.entries.count else {
+      hasForgotten = true
+      damage += original.damage
+      return
     }
 
-    forks.append(Fork(source: log, entries: added, isSettledByDatabase: true))
+    abandoned.append(added)
     log = original
-    // A database that etcd has rebuilt from the rest of its log would hide the dropped entries.
-    if log.entries.first?.index == LogIndex(1) {
-      databases.removeAll { $0.trees().first?.state.term ?? .zero > term }
+    // Each start has a new term, which a database gets with the first entry that it applies.
+    guard let first = added.entries.first, let term = original.entries.last?.term else { return }
+    for number in databases.indices
+    where databases[number].trees().first?.state.term ?? .zero > term {
+      databases[number].forkIndex = LogIndex(max(first.index.rawValue, 1) - 1)
+      hasForgotten = true
     }
   }
 

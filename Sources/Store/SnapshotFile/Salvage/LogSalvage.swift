@@ -28,8 +28,6 @@ package struct LogSalvage {
   /// Whether entries may be missing between the last one and the next.
   private var isBehindHole = false
 
-  private static let sectorBytes: Int64 = 512
-
   /// - Parameter entriesMax: the number beyond which it throws.
   init(_ files: [EtcdLogFile], entriesMax: Int) throws(SnapshotError) {
     self.files = files
@@ -90,7 +88,7 @@ package struct LogSalvage {
       // etcd preallocates the file in which it writes, and a disk loses whole sectors.
       if offset == file.byteCount, !file.isRepaired {
         note("\(file.name) was cut off, or the next file is missing")
-      } else if offset % Self.sectorBytes == 0 {
+      } else if offset % EtcdLogFile.sectorBytes == 0 {
         note("\(file.name) ends at offset \(offset), where sectors may have been zeroed")
       }
     case .whole: break

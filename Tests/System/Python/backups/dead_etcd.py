@@ -7,8 +7,9 @@ import shutil
 import signal
 import struct
 from pathlib import Path
+from typing import Any
 
-from harness import PEERS, PORTS, EnvtestFiles, must_run, named, until
+from harness import PEERS, PORTS, Case, EnvtestFiles, must_run, named, until
 from http_client import request
 
 # ETCD names another release.
@@ -18,27 +19,36 @@ RBAC = "/apis/rbac.authorization.k8s.io/v1/namespaces/default"
 CORE = "/api/v1/namespaces/default"
 
 
-def encoded(data):
+def encoded(data: bytes) -> str:
     return base64.b64encode(data).decode()
 
 
 class Etcd:
-    def __init__(self, case, data, name="m0"):
+    def __init__(self, case: Case, data: Path, name: str = "m0"):
         self.case, self.data, self.name = case, data, name
         self.url, self.peer = f"http://127.0.0.1:{next(PORTS)}", f"http://127.0.0.1:{next(PORTS)}"
 
-    def launch(self, *flags):
+    def launch(self, *flags: str) -> "Etcd":
         self.process = self.case.start(
-            ETCD, f"--name={self.name}", f"--data-dir={self.data}", f"--listen-client-urls={self.url}", f"--advertise-client-urls={self.url}",
-            f"--listen-peer-urls={self.peer}", f"--initial-advertise-peer-urls={self.peer}", "--max-wals=1", "--snapshot-count=500",
-            "--log-level=error", *flags)
+            ETCD,
+            f"--name={self.name}",
+            f"--data-dir={self.data}",
+            f"--listen-client-urls={self.url}",
+            f"--advertise-client-urls={self.url}",
+            f"--listen-peer-urls={self.peer}",
+            f"--initial-advertise-peer-urls={self.peer}",
+            "--max-wals=1",
+            "--snapshot-count=500",
+            "--log-level=error",
+            *flags,
+        )
         return self
 
-    def wait(self):
+    def wait(self) -> "Etcd":
         self.process.wait_until(lambda: request(self.url, "GET", "/health").status == 200)
         return self
 
-    def call(self, path, body):
+    def call(self, path: str, body: Any) -> Any:
         response = request(self.url, "POST", f"/v3/{path}", body)
         assert response.status == 200, response.content
         return response.content
@@ -66,7 +76,11 @@ def start_server(case, url):
     port = next(PORTS)
     client = case.files.client(port)
     server = case.start(
-        PEERS / "kubernetes/bin/kube-apiserver", *case.files.flags(port, url), "--endpoint-reconciler-type=none", "--etcd-compaction-interval=0")
+        PEERS / "kubernetes/bin/kube-apiserver",
+        *case.files.flags(port, url),
+        "--endpoint-reconciler-type=none",
+        "--etcd-compaction-interval=0",
+    )
     server.wait_until(lambda: client.status("/readyz") == 200, interval=0.3)
     return server, client
 
@@ -125,7 +139,9 @@ class Life:
         self.first.compact()
         for number in range(520):
             self.first.call("kv/put", {"key": encoded(b"counter"), "value": encoded(b"%d" % number)})
-        until(lambda: not any(list(member.data.glob("member/wal/0000000000000000-*")) for member in self.members), "the purge", interval=0.5)
+        until(
+            lambda: not any(list(member.data.glob("member/wal/0000000000000000-*")) for member in self.members), "the purge", interval=0.5
+        )
 
     def copy_database(self):
         self.first.process.child.send_signal(signal.SIGSTOP)
@@ -171,7 +187,7 @@ def used_bytes(log):
     return offset
 
 
-def overwrite(path, offset, data):
+def overwrite(path: Path, offset: int, data: bytes) -> None:
     with path.open("r+b") as file:
         os.pwrite(file.fileno(), data, offset)
 
@@ -205,7 +221,11 @@ class Damage:
     def stale_pages(self):
         """The disk has lost some writes."""
         old = self.random.choice(self.earlier)
-        changed = [start for start in range(0, min(len(old), self.pages * PAGE), PAGE) if old[start:start + PAGE] != self.content[start:start + PAGE]]
+        changed = [
+            start
+            for start in range(0, min(len(old), self.pages * PAGE), PAGE)
+            if old[start : start + PAGE] != self.content[start : start + PAGE]
+        ]
         for start in self.random.sample(changed, min(len(changed), self.random.choice([1, 2, 8]))):
             overwrite(self.database, start, old[start:start + PAGE])
 

@@ -1,7 +1,7 @@
 """`keelsonctl rescue` on damaged copies of etcd's directories. The undamaged etcd is the oracle.
 
 SEED and DAMAGES come from the environment. On one result in STARTS, etcd and kube-apiserver are started, unless they have
-started on the same keys and values before. With CONTROL, etcd also gets each of those damaged copies itself.
+started on the same keys and values before. With CONTROL, etcd also gets each damaged copy itself.
 """
 
 import hashlib
@@ -113,7 +113,9 @@ class Rescuing(Case):
                 may_alter and report["unverifiedKeys"] and found.get(key, (None, 0))[1] == revision and key in life.truth,
                 f"{key} is {'missing' if key not in found else 'stale' if value else 'revived'}, from revision {revision}: {report}")
             is_altered = True
-        return "altered" if is_altered else "complete" if report["complete"] else "exact" if values(found) == values(life.truth) else "partial"
+        return (
+            "altered" if is_altered else "complete" if report["complete"] else "exact" if values(found) == values(life.truth) else "partial"
+        )
 
 
 class Damages(Rescuing):
@@ -130,7 +132,14 @@ class Damages(Rescuing):
             for kind in kinds:
                 getattr(damage, kind)()
 
-            with self.subTest(number=number, kinds=kinds):
+            # A kubelet starts etcd before anyone can rescue it, and etcd may then cut its log.
+            control = None
+            if os.environ.get("CONTROL"):
+                controls[self.control(life, copy_directory(directory, self.folder / "control"))] += 1
+            if self.random.random() < 0.15:
+                control = self.control(life, directory)
+
+            with self.subTest(number=number, kinds=kinds, after_start=control):
                 report = self.rescue(directory, *[f"--snapshot={life.snapshot}"] * (self.random.random() < 0.2))
                 outcomes[self.judge(life, report, may_alter=kinds[0] in Damage.ALTERING) if report else "nothing"] += 1
                 if report and number % int(os.environ["STARTS"]) == 0:
@@ -138,8 +147,6 @@ class Damages(Rescuing):
                     if not started[content]:
                         self.check_servers(life)
                     started[content] += 1
-                    if os.environ.get("CONTROL"):
-                        controls[self.control(life, directory)] += 1
 
         print(f"results: {dict(outcomes)}; started on {started.total()}, {len(started)} of them different; etcd alone: {dict(controls)}")
         self.assertLessEqual(outcomes["nothing"], 1 + 0.05 * outcomes.total())
@@ -148,7 +155,7 @@ class Damages(Rescuing):
     def control(self, life, directory):
         etcd = Etcd(self, directory).launch("--heartbeat-interval=10", "--election-timeout=100")
         etcd.process.may_crash = True
-        deadline = time.monotonic() + 10
+        deadline = time.monotonic() + 4
         while etcd.process.child.poll() is None and time.monotonic() < deadline:
             try:
                 outcome = "exact" if values(etcd.keys()) == values(life.truth) else "silently wrong"
@@ -200,9 +207,23 @@ class Command(Rescuing):
 
     def test_refused_requests_stay_refused(self):
         lease = self.etcdctl("lease", "grant", "900").stdout.split()[1]
-        for line in ("put a/1 x", "put a/2 x", "put b x", f"put leased x --lease={lease}", "del a/ --prefix", "user add root:r", "user add ann:a",
-                     "role add own", "role grant-permission own readwrite ann/ --prefix", "user grant-role ann own", "auth enable",
-                     "--user=ann:a put ann/1 x", "--user=ann:a put b stolen", "--user=ann:a del b", "--user=root:r put kept x --ignore-value"):
+        for line in (
+            "put a/1 x",
+            "put a/2 x",
+            "put b x",
+            f"put leased x --lease={lease}",
+            "del a/ --prefix",
+            "user add root:r",
+            "user add ann:a",
+            "role add own",
+            "role grant-permission own readwrite ann/ --prefix",
+            "user grant-role ann own",
+            "auth enable",
+            "--user=ann:a put ann/1 x",
+            "--user=ann:a put b stolen",
+            "--user=ann:a del b",
+            "--user=root:r put kept x --ignore-value",
+        ):
             self.etcdctl(*line.split())
         self.etcdctl("--user=root:r", "txn", stdin='value("b") = "x"\n\nput then x\n\nput else x\n\n')
         while self.etcd.ends_with_sector():
@@ -240,7 +261,9 @@ class Command(Rescuing):
 
     def check_advice(self, directory):
         self.assertIn("keelsonctl rescue", self.error("snapshot", "restore", directory, f"--data-dir={directory}-new"))
-        takeover = run(PROGRAMS / "keelson", f"--data-dir={directory}", f"--listen-client-urls={self.etcd.url}", f"--listen-peer-urls={self.etcd.peer}")
+        takeover = run(
+            PROGRAMS / "keelson", f"--data-dir={directory}", f"--listen-client-urls={self.etcd.url}", f"--listen-peer-urls={self.etcd.peer}"
+        )
         self.assertIn("keelsonctl rescue", takeover.stderr)
 
     def test_a_cut_log_or_a_bad_page_stops_the_others(self):
@@ -271,7 +294,10 @@ class Command(Rescuing):
         for snapshot, flags, is_complete in (origin, ["--keep=/"], False), (later, [], True):
             self.assertEqual(self.rescue(self.etcd.data, f"--snapshot={snapshot}", *flags)["complete"], is_complete)
             self.assertEqual(values(read_snapshot(self.result)), truth)
-        self.assertIn("of the same member", self.error("rescue", self.etcd.data, copy_directory(self.etcd.data, self.folder / "copy"), self.folder / "x"))
+        self.assertIn(
+            "of the same member",
+            self.error("rescue", self.etcd.data, copy_directory(self.etcd.data, self.folder / "copy"), self.folder / "x"),
+        )
 
     def test_the_log_that_etcd_has_cut_is_read(self):
         truth = self.fill(b"a", 60)
@@ -282,11 +308,25 @@ class Command(Rescuing):
         self.etcd.launch().process.wait_until(lambda: log.stat().st_size < 1 << 20)
         self.etcd.process.kill()
 
+        self.check_advice(self.etcd.data)
         self.assertTrue(self.rescue(self.etcd.data)["complete"])
         self.assertEqual(values(read_snapshot(self.result)), truth)
         (self.etcd.data / "member/snap/db").unlink()
         self.assertFalse(self.rescue(self.etcd.data)["complete"])
         self.assertIn(b"a59", read_snapshot(self.result))
+
+    def test_a_start_of_etcd_hides_no_loss(self):
+        self.fill(b"a")
+        self.etcd.process.kill()
+        log = max(self.etcd.data.glob("member/wal/*.wal"))
+        os.truncate(log, log.read_bytes().index(b"a20") + 1000)
+        (self.etcd.data / "member/snap/db").unlink()
+        self.etcd.launch().wait()
+        self.fill(b"b")
+        self.etcd.process.kill()
+
+        self.check_advice(self.etcd.data)
+        self.assertIn("etcd has dropped entries", self.rescue(self.etcd.data)["lost"][0]["reason"])
 
     def test_a_hole_is_no_torn_end(self):
         self.fill(b"")
@@ -312,7 +352,9 @@ class Command(Rescuing):
         for flags, kept in ([], []), (["--keep-doubtful"], keys[:1]), (["--keep=/other/rolebindings/"], keys[1:]):
             report = self.rescue(*older, *flags)
             self.assertEqual(list(read_snapshot(self.result)), kept)
-            self.assertEqual([(item["key"].encode(), item["reason"]) for item in report["doubtful"]], [(key, "mayBeDeleted") for key in keys])
+            self.assertEqual(
+                [(item["key"].encode(), item["reason"]) for item in report["doubtful"]], [(key, "mayBeDeleted") for key in keys]
+            )
 
 
 if __name__ == "__main__":

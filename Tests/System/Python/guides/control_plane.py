@@ -89,7 +89,8 @@ class RescueADeadEtcd(guide.Guide):
         # A log that ends with a sector may have lost further ones.
         is_stopped_within_sector() {
           pkill -CONT -x etcd; sleep 0.2; pkill -STOP -x etcd; sleep 0.2
-          python3 -c 'import sys; sys.exit(not 0 < len(sys.stdin.buffer.read().rstrip(bytes(1))) % 512 < 480)' < /var/lib/etcd/member/wal/*.wal
+          python3 -c 'import sys; sys.exit(not 0 < len(sys.stdin.buffer.read().rstrip(bytes(1))) % 512 < 480)' \\
+            < /var/lib/etcd/member/wal/*.wal
         }
         eventually is_stopped_within_sector
         truncate --size 8192 /var/lib/etcd/member/snap/db
