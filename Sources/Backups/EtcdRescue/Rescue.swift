@@ -37,8 +37,6 @@ package final class Rescue {
   /// In revision order, once the rescue has run.
   private var result: [(key: Bytes, version: KeyVersion)] = []
   private var state = SnapshotState()
-  /// The revision after which the log has every write up to the newest tree.
-  private var loggedRevision: Int64?
 
   /// kube-apiserver's note of its last compaction, which would name a revision of the old store.
   private static let compactionKey = Bytes("compact_rev_key".utf8)
@@ -185,7 +183,6 @@ package final class Rescue {
         after: $0.lowerBound - 1, through: $0.upperBound == .max ? nil : $0.upperBound - 1,
         cause: .pages)
     }
-    loggedRevision = logged
   }
 
   private func checkpoint(at revision: Int64?, logged: Int64?) -> Checkpoint {
@@ -247,7 +244,7 @@ package final class Rescue {
       if !isVerified, let flaw = try flaw(in: version, at: key) {
         doubt = flaw == .damaged ? flaw : doubt ?? flaw
         // The bits of the key may have flipped, so that another one is missing.
-        if flaw == .damaged, state.doubt == nil, version.modified <= loggedRevision ?? .max {
+        if flaw == .damaged, state.doubt == nil {
           report.lost.append(
             LostWrites(after: version.modified - 1, through: version.modified, cause: .pages))
         }

@@ -53,9 +53,12 @@ package struct DirectorySalvage {
       try chooseBranch(at: files[number], after: files[..<number], entriesMax: entriesMax)
     }
     abandoned.append(Branch(source: log, entries: log.overwritten))
-    damage += log.damage
 
     let marks = (try? EtcdSnapshotMark.all(in: snapPath)) ?? []
+    if let newest = marks.last {
+      log.checkEnd(against: newest)
+    }
+    damage += log.damage
     voters = marks.last?.voters ?? []
     followsRestore = log.followsRestore || marks.contains { $0.term == Term(1) }
   }

@@ -71,6 +71,13 @@ package struct LogSalvage {
     }
   }
 
+  /// etcd takes a snapshot only of what it has logged. Without a log, it starts a new one beside the old snapshots.
+  mutating func checkEnd(against mark: EtcdSnapshotMark) {
+    if hasItsEnd, max(entries.last?.index ?? .zero, commit) < mark.index {
+      note("the log ends before entry \(mark.index.rawValue), of which there is a snapshot")
+    }
+  }
+
   private mutating func note(_ finding: String) {
     isBehindHole = true
     hasItsEnd = false

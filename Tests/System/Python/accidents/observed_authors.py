@@ -32,6 +32,7 @@ from live_cluster import NAMESPACES, deployment, path
 CHART = Path(__file__).parents[2] / "Charts/storefront"
 WEBHOOK = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/keelson-authors"
 USERS = ["ann", "bob", "cem", "dai"]
+NAMES = [f"c{number}" for number in range(8)]
 ROUND_WRITES = 2_000
 
 
@@ -105,9 +106,11 @@ def observed_user(change):
 class Writer:
     """One user's racing requests. Each result that only this request can have had goes into `made`."""
 
-    def __init__(self, client, user, namespace, seed):
+    def __init__(self, client, user, namespace, seed, generated):
         self.connection, self.user, self.random = client.connect(), user, random.Random(f"{seed} {user} {namespace}")
         self.maps, self.deployments = path("configmaps", namespace), path("deployments", namespace)
+        # The names that the server has generated, for all writers.
+        self.generated = generated
         # By revision, and for deletions by UID.
         self.made = {}
         self.uids = {}
@@ -128,14 +131,21 @@ class Writer:
             [self.create] * 5 + [self.patch] * 3 + [self.replace] * 3 + [self.scale] * 2 + [self.delete] * 2 + [self.sweep, self.dry_run]
         )
         while len(self.made) < count:
-            self.random.choice(actions)(f"{self.maps}/c{self.random.randrange(8)}")
+            self.random.choice(actions)(f"{self.maps}/{self.random.choice(NAMES + self.generated[-3:])}")
         self.connection.close()
         return self
 
-    def create(self, url):
-        name = {"name": url.rpartition("/")[2]} if self.random.random() < 0.8 else {"generateName": "g-"}
-        if created := self.call("POST", self.maps, {"metadata": name | {"labels": {"maker": self.user}}}):
+    def metadata(self):
+        """A sweep deletes by name. If names returned, its answer would not say which object it has deleted."""
+        if self.random.random() < 0.2:
+            return {"generateName": "g-", "labels": {"maker": self.user}}
+        return {"name": self.random.choice(NAMES)}
+
+    def create(self, _):
+        if created := self.call("POST", self.maps, {"metadata": self.metadata()}):
             self.note(created)
+            if "generateName" in created["metadata"]:
+                self.generated.append(created["metadata"]["name"])
             self.uids[int(created["metadata"]["resourceVersion"])] = created["metadata"]["uid"]
 
     def patch(self, url):
@@ -204,7 +214,8 @@ class Observed(Case):
         first = max(
             int(admin.create(path("deployments", namespace), deployment(name))["metadata"]["resourceVersion"]) for name in ("d0", "d1")
         )
-        writers = [Writer(nodes[index % len(nodes)].client(user), user, namespace, os.environ["SEED"]) for index, user in enumerate(USERS)]
+        seed, generated = os.environ["SEED"], []
+        writers = [Writer(nodes[index % len(nodes)].client(user), user, namespace, seed, generated) for index, user in enumerate(USERS)]
         with ThreadPoolExecutor(len(writers)) as pool:
             list(pool.map(lambda writer: writer.run(count // len(writers)), writers))
 

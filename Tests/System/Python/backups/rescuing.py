@@ -4,6 +4,7 @@ SEED and DAMAGES come from the environment. On one result in STARTS, etcd and ku
 started on the same keys and values before. With CONTROL, etcd also gets each damaged copy itself.
 """
 
+import copy
 import hashlib
 import json
 import os
@@ -153,7 +154,9 @@ class Damages(Rescuing):
         self.assertGreater(outcomes["complete"], 0.3 * outcomes.total())
 
     def control(self, life, directory):
-        etcd = Etcd(self, directory).launch("--heartbeat-interval=10", "--election-timeout=100")
+        etcd = copy.copy(life.first)
+        etcd.data = directory
+        etcd.launch(*life.flags, "--heartbeat-interval=10", "--election-timeout=100")
         etcd.process.may_crash = True
         deadline = time.monotonic() + 4
         while etcd.process.child.poll() is None and time.monotonic() < deadline:
@@ -327,6 +330,18 @@ class Command(Rescuing):
 
         self.check_advice(self.etcd.data)
         self.assertIn("etcd has dropped entries", self.rescue(self.etcd.data)["lost"][0]["reason"])
+
+    def test_a_new_log_beside_an_old_snapshot_is_not_complete(self):
+        self.fill(b"a", 600)
+        self.etcd.process.wait_until(lambda: list(self.etcd.data.glob("member/snap/*.snap")))
+        self.etcd.process.kill()
+        shutil.rmtree(self.etcd.data / "member/wal")
+        (self.etcd.data / "member/snap/db").unlink()
+        self.etcd.launch(f"--initial-cluster=m0={self.etcd.peer}").wait()
+        self.fill(b"b")
+        self.etcd.process.kill()
+
+        self.assertFalse(self.rescue(self.etcd.data)["complete"])
 
     def test_a_hole_is_no_torn_end(self):
         self.fill(b"")
