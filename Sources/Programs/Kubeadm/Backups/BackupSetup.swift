@@ -31,7 +31,7 @@ package struct BackupSetup {
     }
     try TargetAccess.requireVisible(target) { pod.hostPath(of: $0) == $0 }
     if isFirst { try await requireSameAsOthers(target, of: pod) }
-    if settings.text == edited { try await trySettings(of: pod) }
+    if settings.text == edited { try await node.trySettings(of: pod) }
 
     let timeline = try? await node.archivedTimeline(of: pod)
     let hasNewKey = try complete(&settings, ofStoreIn: timeline)
@@ -60,20 +60,6 @@ package struct BackupSetup {
     throw Failure(
       .error, "the static pod sets \(name), as a variable or a flag, which would win over the file",
       advice: "Remove it from etcd.yaml, and from kubeadm-config, which every node can read.")
-  }
-
-  /// Lets the member's image check the user's file, because a slip would keep the member down.
-  ///
-  /// That takes a pod. Without the API, the user may be correcting just such a slip.
-  private func trySettings(of pod: StaticPod) async throws {
-    guard await node.serves(pod), let api = try? AdminAPI(node),
-      let mirror = try? await api.storePods().first(where: { $0[flag: "name"] == pod[flag: "name"] }
-      )
-    else { return }
-
-    let check = TaskPod.Step(
-      name: "settings", image: pod.image, command: pod.command + ["--check-settings"])
-    try await api.runTrial([TaskPod(member: mirror, steps: [check])])
   }
 
   /// Checks the target, and then adds the key and what the other nodes have set.

@@ -38,8 +38,8 @@ struct KubeadmSetUpBackups: AsyncParsableCommand {
 
       Run it on each control plane node. The first run creates a key, and the others need that key \
       in --backup-key-file. The credentials can also come from AWS_ACCESS_KEY_ID and \
-      AWS_SECRET_ACCESS_KEY, or from the machine's role. Without a target, the command applies \
-      your changes of keelson.env.
+      AWS_SECRET_ACCESS_KEY, or from the machine's role. Without a target, the command keeps \
+      the node's own.
       """,
     examples: [
       "keelsonctl kubeadm set-up-backups s3://backups/prod --credentials-file aws"

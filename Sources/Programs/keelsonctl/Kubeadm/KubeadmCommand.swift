@@ -9,6 +9,7 @@ struct KubeadmCommand: AsyncParsableCommand {
     subcommands: [
       KubeadmMove.self,
       KubeadmMoveBack.self,
+      KubeadmRestart.self,
       KubeadmSetUpBackups.self,
       KubeadmUploadFiles.self,
       KubeadmDownloadFiles.self,
