@@ -1,9 +1,14 @@
 """Moves, backups and restores of kubeadm nodes, in the situations in which a cluster could lose writes or split."""
 
+import re
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
 from kubeadm_node import MANIFEST, SETTINGS, TARGET, NodeCase
+from machine import CHECKOUT
+from page import File, Page
+
+OPERATE = CHECKOUT / "docs/operate"
 
 
 class OneNode(NodeCase):
@@ -22,6 +27,26 @@ class OneNode(NodeCase):
 
         self.run_on("m1", "keelsonctl kubeadm restore --snapshot first.db --yes")
         self.assertEqual(self.value("m1"), "first")
+
+    def test_the_guides_for_operations_apply(self):
+        def apply(page, heading):
+            (step,) = (step for step in Page(OPERATE / page).steps if isinstance(step, File) and step.heading == heading)
+            return self.run_on("m1", f"echo '{step.text}' >> {SETTINGS}; keelsonctl kubeadm restart")
+
+        self.put("m1", "kept")
+        self.assertIn("The member serves", apply("configure-a-member.md", "Change a setting"))
+        apply("manage-history-and-space.md", "Keep more history")
+        apply("manage-history-and-space.md", "Raise the quota")
+        self.run_on("m1", """
+            prints 'Space:.* of 8.0 GiB' keelsonctl status
+            keelsonctl kube usage --by namespace; keelsonctl defrag; keelsonctl upgrade status
+            curl -f http://127.0.0.1:2381/readyz
+            archived; keelson open --backup-target file:///var/lib/etcd/local-archive -- true""")
+
+        self.set_up_backups("m1")
+        self.assertIn("Uploaded", apply("set-up-backups.md", "Keep more backups"))
+        self.run_on("m1", "keelsonctl backup create; keelsonctl backup verify --backup-key-file backup.key; eventually keelsonctl status")
+        self.assertEqual(self.value("m1"), "kept")
 
     def test_a_sole_member_restores_itself_only_with_the_setting(self):
         self.set_up_backups("m1")
@@ -151,6 +176,22 @@ class ThreeNodes(NodeCase):
         self.assertIn("to m3, and run there", self.set_up_backups("m2"))
         self.set_up_backups("m3")
         self.run_on("m3", f"grep RESTORE_LOST_DATA {SETTINGS}; eventually keelsonctl status")
+
+    def test_the_last_node_forces_a_cluster(self):
+        rejoin, force = re.findall(r"(?s)```text\n(.*?)```", (OPERATE / "recover-a-cluster.md").read_text())
+        for name in ("m2", "m3"):
+            self.set_up_backups(name)
+        self.put("m1", "kept")
+        self.run_on("m1", "archived")
+        for name in ("m2", "m3"):
+            self.stop(name)
+
+        self.run_on("m1", force)
+        self.put("m1", "forced")
+        for name in ("m2", "m3"):
+            self.run_on(name, rejoin)
+            self.assertEqual(self.value(name), "forced")
+        self.run_on("m1", "keelsonctl cluster check --voters 3")
 
     def test_no_restore_leaves_two_clusters(self):
         for name in ("m2", "m3"):

@@ -3,6 +3,7 @@
 A code block is a step if it is one of these:
 
 - A block after "`NAME`:" is that file. An `ini` block holds settings, and is added to the end of its file.
+- An `ini` block after "restart the member:" is added to the service's settings, and the service is restarted.
 - A `console` block has commands with their output. The prompt `m2$` names a machine, and `$` is the machine m1.
 - A `sh` block is a script that must succeed, whatever it prints.
 
@@ -15,7 +16,10 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 FIRST_MACHINE = "m1"
-ELEMENT = re.compile(r"(?ms)^#+ (?P<heading>[^\n]+)|(?:`(?P<file>[\w./~-]+)`:\n\n)?^```(?P<language>\w*)\n(?P<code>.*?)^```")
+ELEMENT = re.compile(
+    r"(?ms)^#+ (?P<heading>[^\n]+)|"
+    r"(?:(?:`(?P<file>[\w./~-]+)`|(?P<restart>restart the member)(?:\]\(\S+\))?):\n\n)?^```(?P<language>\w*)\n(?P<code>.*?)^```")
+SETTINGS = "/etc/keelson/keelson.env"
 PROMPT = re.compile(r"(m\d)?\$ (.*)")
 HERE_DOCUMENT = re.compile(r"<<-? ?'?(\w+)'?")
 
@@ -62,6 +66,8 @@ class Page:
                 self.steps += commands(heading, element["code"].splitlines(), text.count("\n", 0, element.start("code")))
             elif language == "sh":
                 self.steps.append(Command(heading, element["code"]))
+            elif element["restart"]:
+                self.steps += [File(heading, SETTINGS, element["code"], is_addition=True), Command(heading, "systemctl restart keelson")]
             elif element["file"]:
                 self.steps.append(File(heading, element["file"], element["code"], is_addition=language == "ini"))
 
