@@ -131,8 +131,8 @@ class Case(unittest.TestCase):
         self.assertRegex(uninstall["summary"], r"^helm uninstall web: \d+ objects deleted$")
         self.assertEqual({change["author"]["user"] for change in uninstall["changes"]}, {"kubernetes-admin"})
         self.assertEqual(operation(last)["changes"], uninstall["changes"])
-        follow(first, AUTHORS, "See and undo a user's changes", varying=(r"(?<=helm uninstall web: )\d+",))
-        follow(last, AUTHORS, "See and undo a user's changes", 1, values={"1412-1431.5be0a7": uninstall["id"]})
+        follow(first, AUTHORS, "See and undo a user's changes", varying=(r"^\d+-\d+\.\w+", r"\+\d+"))
+        follow(last, AUTHORS, "See and undo a user's changes", 1, values={"2558-2584.3a52c2": uninstall["id"]})
         self.assertEqual(json.loads(run("helm", "status", "web", "--namespace=shop", "-o", "json"))["info"]["status"], "deployed")
         run("helm", "uninstall", "web", "--namespace=shop")
 
