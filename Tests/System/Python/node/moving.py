@@ -122,6 +122,8 @@ class Case(unittest.TestCase):
         first, last = self.nodes[0], self.nodes[-1]
         follow(first, AUTHORS, "Turn it on")
         run("helm", "install", "web", CHECKOUT / "Tests/System/Charts/storefront", "--namespace=shop")
+        # Only a new time in managedFields shows the tool, and those times are whole seconds.
+        time.sleep(1)
         run("helm", "uninstall", "web", "--namespace=shop")
 
         def operation(machine):
