@@ -30,6 +30,8 @@ class AddUsersAndTeams(guide.Guide):
     setup = "systemctl start keelson"
     before = {"kubectl keelson user ann": "eventually kubectl get configmap/kube-root-ca.crt serviceaccount/default -n shop"}
     codes = {"can bob": 1}
+    # The ID of an operation.
+    varying = [r"^\d+\.[0-9a-f]{6}"]
     # The reader of a test is root.
     values = {
         '"$USER"': "root",

@@ -77,7 +77,7 @@ STEPS = [
 
     ("cannot list resource", f"kubectl {AS_ANN} get secrets -n default"),
     ("is forbidden: User", f"kubectl keelson user eve {AS_ANN}"),
-    ('cannot read resource "history"', f"kubectl keelson history --since 1h {AS_ANN}"),
+    ('cannot read resource "history"', f"kubectl keelson history --since 1h -n default {AS_ANN}"),
     ("it needs the verb recover", f"kubectl keelson recover configmap/gone --yes {AS_ANN}"),
     ("", "for name in Ann team ann.kubeconfig; do fails keelsonctl kube revoke $name; done"),
     ("You must be logged in to the server", f"keelsonctl kube revoke ann\nkubectl {AS_ANN} get pods"),
