@@ -675,8 +675,9 @@ let package = Package(
         "APIMachinery", "Archive", "Authors", "Certificates", "CommandRuntime", "Controllers",
         "Descriptors",
         "Documents", "Encryption", "Environment", "HTTPTransport", "KeelsonClient",
-        "KubernetesConnection", "LinuxEnvironment", "Member", "Primitives", "Recovery",
-        "ReplicaCore", "S3", "Serialization", "SnapshotFile", "Storage", "StoredObjects",
+        "KubernetesConnection", "LinuxEnvironment", "Member", "PodBootstrap", "Primitives",
+        "Recovery", "ReplicaCore", "S3", "Serialization", "SnapshotFile", "Storage",
+        "StoredObjects",
       ], settings: unoptimized),
     program(
       "Programs/keelsonctl",

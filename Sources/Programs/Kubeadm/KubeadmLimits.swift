@@ -24,5 +24,7 @@ package enum KubeadmLimits {
 
   static let silentWait = Duration.seconds(30)
   static let peerContact = Duration.seconds(3)
+  /// A member takes up to two seconds to ask the others for their progress.
+  static let quorumProbeSeconds = 5.0
   static let pollInterval = Duration.milliseconds(250)
 }

@@ -12,7 +12,7 @@ package struct PodSettings: Sendable {
 
   let ordinal: Int
   let state: State
-  let replicas: Int
+  package let replicas: Int
   /// It rises when the operator permits another bootstrap.
   let generation: Int
   /// The highest ordinal that may run. `kubectl scale` does not change `replicas`.

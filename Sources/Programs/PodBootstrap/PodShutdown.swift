@@ -1,20 +1,20 @@
-/// Decides whether a pod that Kubernetes deletes should keep its member running a little longer.
+/// Decides whether a pod that is about to stop should keep its member running a little longer.
 package struct PodShutdown {
   /// Returns the response of one of the member's probes, or nil if there is none.
   package typealias Probe = (_ path: String) async -> (status: Int, text: String)?
 
-  private let pod: PodSettings
+  private let voters: Int
   private let probe: Probe
 
-  package init(pod: PodSettings, probe: @escaping Probe) {
-    self.pod = pod
+  package init(voters: Int, probe: @escaping Probe) {
+    self.voters = voters
     self.probe = probe
   }
 
   /// Returns why the member should not stop now, or nil if a wait would gain nothing.
   package func reasonToWait() async -> String? {
     // Fewer than three members never have a quorum without one of them.
-    guard pod.replicas >= 3 else { return nil }
+    guard voters >= 3 else { return nil }
     guard let safety = await probe("/readyz/safe_to_stop"), safety.status == 503 else { return nil }
 
     // If the cluster does not work with this member either, its restart may be the repair.

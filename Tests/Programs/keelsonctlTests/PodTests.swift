@@ -205,7 +205,7 @@ struct PodStartTests {
 @Suite("a pod that is deleted")
 struct PodShutdownTests {
   private func waits(replicas: Int = 3, safety: Int?, readiness: Int? = 200) async throws -> Bool {
-    let shutdown = PodShutdown(pod: try pod(0, "replicas=\(replicas)")) { path in
+    let shutdown = PodShutdown(voters: replicas) { path in
       (path == "/readyz/safe_to_stop" ? safety : readiness).map { ($0, "") }
     }
     return await shutdown.reasonToWait() != nil
@@ -219,7 +219,7 @@ struct PodShutdownTests {
 
   @Test("gives the probe's reason without its markup")
   func reason() async throws {
-    let shutdown = PodShutdown(pod: try pod(0, "replicas=3")) { path in
+    let shutdown = PodShutdown(voters: 3) { path in
       path == "/readyz/safe_to_stop"
         ? (503, "[-]safe_to_stop failed: b is stopping\n\n") : (200, "")
     }

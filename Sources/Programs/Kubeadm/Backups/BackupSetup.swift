@@ -45,6 +45,7 @@ package struct BackupSetup {
       )
     }
 
+    try await node.requireSafeToStop(pod)
     try await node.restart {}
     try await awaitBackup(in: archive, of: pod)
     try await reportOthers(lacking: target, of: pod)

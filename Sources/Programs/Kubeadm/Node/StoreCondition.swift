@@ -46,12 +46,13 @@ extension KubeadmNode {
     return await serves(pod)
   }
 
-  private func probe(_ path: String, of pod: StaticPod) async throws -> HTTPResponse? {
+  /// Returns nil if the member does not respond.
+  func probe(_ path: String, of pod: StaticPod, seconds: Double = 1) async throws -> HTTPResponse? {
     let url = try MemberURL(pod.list("listen-metrics-urls")[0])
     guard case .host(let host, let port) = url.place else { return nil }
     return try? await HTTPResponse.fetch(
       path, from: .tcp(host: host, port: port),
-      tls: url.isSecure ? .client(verification: .none) : nil, seconds: 1)
+      tls: url.isSecure ? .client(verification: .none) : nil, seconds: seconds)
   }
 
   /// Whether the member in `pod` completes a linearizable read.

@@ -41,7 +41,7 @@ struct PodPreStop: AsyncParsableCommand {
     let pod = try PodSettings(
       String(decoding: text, as: UTF8.self), podName: environment["POD_NAME"] ?? "")
 
-    let shutdown = PodShutdown(pod: pod) { path in
+    let shutdown = PodShutdown(voters: pod.replicas) { path in
       let response = try? await HTTPResponse.fetch(
         path, from: .tcp(host: host, port: port), tls: nil, seconds: Self.probeSeconds)
       return response.map { ($0.status, String(decoding: $0.body, as: UTF8.self)) }

@@ -101,6 +101,20 @@ class WithoutTarget(NodeCase):
         self.run_on("m1", "keelsonctl kubeadm rejoin 10.0.0.2 --yes")
         self.assertEqual(self.value("m1"), "kept")
 
+    def test_a_restart_keeps_the_quorum(self):
+        self.add("m2")
+        self.add("m3")
+        self.stop("m3")
+        member = "pgrep -f -- --name=m[1]"
+        before = self.run_on("m1", member)
+
+        for command in "restart", f"set-up-backups {TARGET} --credentials-file credentials":
+            self.assertRegex(self.run_on("m1", f"keelsonctl kubeadm {command}", code=1), "the cluster needs it: .* m3 ")
+        self.assertEqual(self.run_on("m1", member), before)
+
+        self.assertIn("The member serves", self.run_on("m1", "keelsonctl kubeadm restart --force"))
+        self.assertNotEqual(self.run_on("m1", member), before)
+
     def test_a_signal_ends_the_wait_and_leaves_the_control_plane_running(self):
         self.add("m2")
         self.stop("m2")
