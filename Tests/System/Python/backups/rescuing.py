@@ -12,6 +12,7 @@ import random
 import re
 import shutil
 import struct
+import threading
 import time
 import unittest
 from collections import Counter
@@ -88,15 +89,23 @@ class Rescuing(Case):
         return etcd.launch("--heartbeat-interval=10", "--election-timeout=100").wait()
 
     def check_servers(self, life):
+        """Fails unless etcd serves the result. Returns why kube-apiserver does not, or None."""
         etcd = self.restored()
-        self.assertEqual(etcd.keys(), read_snapshot(self.result))
-        revision = int(etcd.call("kv/put", {"key": encoded(b"next")})["header"]["revision"])
-        self.assertGreater(revision, max(revision for _, revision in life.truth.values()))
-        server, client = start_server(self, etcd.url)
-        for resource in "configmaps", "secrets":
-            client.get(f"/api/v1/{resource}")
-        server.kill()
-        etcd.process.kill()
+        try:
+            self.assertEqual(etcd.keys(), read_snapshot(self.result))
+            revision = int(etcd.call("kv/put", {"key": encoded(b"next")})["header"]["revision"])
+            self.assertGreater(revision, max(revision for _, revision in life.truth.values()))
+            try:
+                server, client = start_server(self, etcd.url)
+            except AssertionError as error:
+                return str(error)
+
+            for resource in "configmaps", "secrets":
+                client.get(f"/api/v1/{resource}")
+            server.kill()
+            return None
+        finally:
+            etcd.process.kill()
 
     def judge(self, life, report, may_alter=False):
         """Fails for a difference that the report does not cover. Returns the word for the result."""
@@ -122,7 +131,7 @@ class Rescuing(Case):
 class Damages(Rescuing):
     def test_nothing_is_lost_in_silence(self):
         lives = [Life(self, self.folder / f"life-{purges}", self.random, purges=purges) for purges in (True, False)]
-        outcomes, controls, started = Counter(), Counter(), Counter()
+        outcomes, controls, started, obstacles = Counter(), Counter(), Counter(), {}
         for number in range(int(os.environ["DAMAGES"])):
             life = lives[number % 3 == 2]
             directory = copy_directory(life.first.data, self.folder / "damaged")
@@ -142,15 +151,20 @@ class Damages(Rescuing):
 
             with self.subTest(number=number, kinds=kinds, after_start=control):
                 report = self.rescue(directory, *[f"--snapshot={life.snapshot}"] * (self.random.random() < 0.2))
-                outcomes[self.judge(life, report, may_alter=kinds[0] in Damage.ALTERING) if report else "nothing"] += 1
+                outcome = self.judge(life, report, may_alter=kinds[0] in Damage.ALTERING) if report else "nothing"
                 if report and number % int(os.environ["STARTS"]) == 0:
                     content = hash(frozenset(values(read_snapshot(self.result)).items()))
-                    if not started[content]:
-                        self.check_servers(life)
+                    if content not in obstacles:
+                        obstacles[content] = self.check_servers(life)
                     started[content] += 1
+                    if obstacles[content]:
+                        # A flipped bit can make one of kube-apiserver's own roles invalid.
+                        self.assertEqual(outcome, "altered", obstacles[content])
+                        outcome = "unusable"
+                outcomes[outcome] += 1
 
-        print(f"results: {dict(outcomes)}; started on {started.total()}, {len(started)} of them different; etcd alone: {dict(controls)}")
-        self.assertLessEqual(outcomes["nothing"], 1 + 0.05 * outcomes.total())
+        print(f"results: {dict(outcomes)}; tried on {started.total()}, {len(started)} of them different; etcd alone: {dict(controls)}")
+        self.assertLessEqual(outcomes["nothing"] + outcomes["unusable"], 1 + 0.05 * outcomes.total())
         self.assertGreater(outcomes["complete"], 0.3 * outcomes.total())
 
     def control(self, life, directory):
@@ -158,17 +172,18 @@ class Damages(Rescuing):
         etcd.data = directory
         etcd.launch(*life.flags, "--heartbeat-interval=10", "--election-timeout=100")
         etcd.process.may_crash = True
-        deadline = time.monotonic() + 4
-        while etcd.process.child.poll() is None and time.monotonic() < deadline:
+        # An etcd that cannot serve may still accept a request, and never respond.
+        deadline = threading.Timer(4, etcd.process.child.kill)
+        deadline.start()
+        outcome = "dead"
+        while outcome == "dead" and etcd.process.child.poll() is None:
             try:
                 outcome = "exact" if values(etcd.keys()) == values(life.truth) else "silently wrong"
             except (OSError, AssertionError):
                 time.sleep(0.1)
-                continue
-            etcd.process.kill()
-            return outcome
+        deadline.cancel()
         etcd.process.kill()
-        return "dead"
+        return outcome
 
 
 class ThreeMembers(Rescuing):
@@ -188,7 +203,7 @@ class ThreeMembers(Rescuing):
             with self.subTest(number=number, kinds=kinds):
                 report = self.rescue(*directories)
                 self.assertEqual(self.judge(life, report), "complete", report)
-        self.check_servers(life)
+        self.assertIsNone(self.check_servers(life))
 
 
 class Command(Rescuing):
