@@ -97,6 +97,15 @@ struct Checkpoint {
     return verdict
   }
 
+  func lost(after revision: Int64) -> RangeSet<Int64> {
+    lost.subtracting(RangeSet(0..<revision + 1))
+  }
+
+  /// Whether a write after a verdict's record, and up to a revision, may be in no tree.
+  func mayLack(after verdict: Verdict, through revision: Int64) -> Bool {
+    lost.intersects(after: verdict.revision, through: revision)
+  }
+
   /// Whether the trees alone say what has become of a key after its record, or after a later revision.
   func decides(_ verdict: Verdict, after revision: Int64 = 0) -> Bool {
     lastUnshown <= max(verdict.revision, revision) && !verdict.needsLog

@@ -4,16 +4,31 @@ internal import KeelsonSnapshotFile
 /// Merges what the databases say into what the log has said up to the same index.
 extension KeySpace {
   /// - Parameter revision: the databases' at this index; nil if it is unknown.
-  mutating func merge(_ checkpoint: Checkpoint, _ stored: StoredVersions, at revision: Int64?)
-    throws(SnapshotError)
-  {
+  /// - Parameter whole: the revision up to which the log has all writes, or zero. No compaction is later.
+  mutating func merge(
+    _ checkpoint: Checkpoint, _ stored: StoredVersions, at revision: Int64?,
+    wholeThrough whole: Int64
+  ) throws(SnapshotError) {
+    let lost = checkpoint.lost(after: whole)
     // A write after the horizon that is lost may have changed any key.
-    let isSettled = checkpoint.lost.last ?? 0 <= checkpoint.horizon
+    let isSettled = lost.last ?? 0 <= checkpoint.horizon
     var agrees = true
     for (key, logged) in keys {
       let verdict = checkpoint.verdict(on: key, logged: logged.version)
+      if whole > 0, verdict.revision <= whole, logged.epoch == 0, !logged.isAssumed {
+        // Neither the log nor a page has a write after the first hole.
+        var state = logged
+        state.epoch = isSettled ? epoch : epoch - 1
+        set(state, at: key)
+        continue
+      }
+
       var state =
         combine(logged, verdict, at: key, checkpoint) ?? adopted(verdict, isSettled: isSettled)
+      // A later request has replaced what the log knew, and no lost revision would report a wrong guess.
+      if checkpoint.mayLack(after: verdict, through: whole), !isKnown(logged) {
+        state.doubt = state.doubt ?? .uncertainWrite
+      }
       // The log has judged the later requests for this key by another version than it had.
       if let version = state.version, !version.isFromLog, !checkpoint.decides(verdict),
         logged.version?.hasContent(of: version) != true, try isSwept(key, version)
@@ -39,7 +54,7 @@ extension KeySpace {
       set(adopted(verdict, isSettled: isSettled), at: key)
     }
 
-    hasAllKeys = checkpoint.lost.isEmpty
+    hasAllKeys = lost.isEmpty
     // If the log knows more than the newest tree, that tree's last page may be stale.
     let least = max(
       revisions.lowerBound, revision ?? stored.trees.compactMap(\.shown.last).max() ?? 1)
@@ -47,6 +62,25 @@ extension KeySpace {
     revisions = least...(isExact ? least : .max)
     for index in keys.values.indices {
       keys.values[index].through = revisions.upperBound
+    }
+  }
+
+  /// Whether the log has a write that must have succeeded, and that the trees lack. Their last page is
+  /// then a stale one, which breaks no rule by itself.
+  func isAhead(of checkpoint: Checkpoint) -> Bool {
+    keys.contains { key, logged in
+      let verdict = checkpoint.verdict(on: key, logged: logged.version)
+      guard logged.epoch == epoch, checkpoint.decides(verdict, after: logged.after) else {
+        return false
+      }
+      guard let record = verdict.version else {
+        let mustExist = logged.mustExist && hadNoLease(logged, at: key)
+        return logged.version != nil && (!logged.isAssumed || mustExist)
+      }
+
+      // Only a later version could have made the request fail.
+      let hasSucceeded = !logged.isAssumed || logged.dependsOnItself
+      return revoked.contains(record.lease) || hasSucceeded && verdict.revision <= logged.after
     }
   }
 
@@ -124,19 +158,21 @@ extension KeySpace {
     }
 
     if isDecided { return nil }
-    // A lease may have taken the version that made a creation fail. kube-apiserver gives one to all objects
-    // of a resource, or to none.
-    let hadNoLease =
-      revoked.isEmpty || logged.version?.lease == LeaseID.none && RescuedObject(key: key) != nil
     // If the key was as the request has expected, and nothing is lost in between, it has succeeded.
     let wasExpected =
       logged.after == 0
-      ? verdict.version == nil && checkpoint.lost.isEmpty && hadNoLease
+      ? verdict.version == nil && checkpoint.lost.isEmpty && hadNoLease(logged, at: key)
       : verdict.revision == logged.after && verdict.version != nil && verdict.doubt == nil
         && checkpoint.lost.last ?? 0 <= verdict.revision
     guard wasExpected, logged.dependsOnItself else { return state }
     state.isAssumed = false
     state.doubt = nil
     return state
+  }
+
+  /// A lease may have taken the version that made a creation fail. kube-apiserver gives one to all objects
+  /// of a resource, or to none.
+  private func hadNoLease(_ logged: State, at key: Bytes) -> Bool {
+    revoked.isEmpty || logged.version?.lease == LeaseID.none && RescuedObject(key: key) != nil
   }
 }

@@ -26,6 +26,8 @@ struct KeySpace {
     var isGuarded = false
     /// Whether nothing but that comparison could make it fail.
     var dependsOnItself = false
+    /// Whether a client has tried to create it, and none to delete it since. Either way it then exists.
+    var mustExist = false
     var isFromSnapshot = false
     var isVerified = false
   }
@@ -173,6 +175,7 @@ struct KeySpace {
       var state = keys[key] ?? State(epoch: epoch)
       state.dependsOnItself = false
       state.isGuarded = false
+      state.mustExist = false
       state.isAssumed = true
       state.doubt = state.doubt ?? .uncertainWrite
       set(state, at: key)
@@ -194,8 +197,12 @@ struct KeySpace {
       state.doubt = effects.isCertain ? nil : .uncertainWrite
       state.isGuarded = isGuarded(put.key)
       state.dependsOnItself = dependsOnItself(put.key)
+      state.mustExist = keys[put.key].map { $0.mustExist && $0.epoch == epoch } ?? false
       set(state, at: put.key)
       date(state, at: put.key)
+    }
+    if isAccepted, let key = transaction.createdKey {
+      keys[key]?.mustExist = true
     }
   }
 
@@ -284,7 +291,7 @@ struct KeySpace {
 
   // MARK: Comparisons
 
-  private func isKnown(_ state: State) -> Bool { state.epoch == epoch && !state.isAssumed }
+  func isKnown(_ state: State) -> Bool { state.epoch == epoch && !state.isAssumed }
 
   /// What is unknown is taken to hold, because most requests succeed.
   private mutating func judge(_ comparison: Comparison) -> Judgement {
@@ -349,6 +356,16 @@ struct KeySpace {
     }
     revisions = max(revisions.lowerBound, revision)...max(revisions.upperBound, revision)
     return Judgement(holds: true, isCertain: true)
+  }
+}
+
+extension TransactionOperation {
+  /// The key that it puts on the sole condition that this key does not exist.
+  fileprivate var createdKey: Bytes? {
+    guard comparisons.count == 1, comparisons[0].expectedRevision == 0,
+      case .put(let put)? = success.first, put.key == comparisons[0].keys.key
+    else { return nil }
+    return put.key
   }
 }
 

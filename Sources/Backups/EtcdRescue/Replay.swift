@@ -20,6 +20,8 @@ struct Replay {
   private(set) var index = LogIndex.zero
   /// Whether a request has shown users or roles that `access` lacks.
   private(set) var lacksAccess = false
+  /// The revision at the first hole, if the log has all writes before it.
+  private(set) var wholeThrough: Int64?
 
   private let log: MergedLog
   private let trees: [StoredVersions.Tree]
@@ -77,6 +79,9 @@ struct Replay {
     guard last > index else { return }
     boundLastLoss()
     let after = space.revisions.lowerBound
+    if space.epoch == 0, space.hasAllKeys, space.isExact {
+      wholeThrough = after
+    }
     space.skip(last.rawValue - index.rawValue)
     if index > .zero || losses.isEmpty {
       let upper = space.revisions.upperBound

@@ -44,7 +44,11 @@ package final class Rescue {
   private static let zeroSector = Bytes(repeating: 0, count: 512)
 
   /// - Parameter snapshot: an older one of the same cluster.
-  package init(_ members: [DirectorySalvage], snapshot: BoltSalvage?, _ wishes: Wishes) throws {
+  /// - Parameter microseconds: the time since 1970, which becomes the result's revision.
+  package init(
+    _ members: [DirectorySalvage], snapshot: BoltSalvage?, _ wishes: Wishes,
+    microseconds: Int64 = 0
+  ) throws {
     guard Set(members.compactMap(\.log.cluster)).count <= 1 else {
       throw RescueError.differentClusters
     }
@@ -69,11 +73,11 @@ package final class Rescue {
       replay.losses.append(LostWrites(after: after, cause: cause))
     }
 
-    report.damage = members.flatMap(\.damage) + stored.damage
+    report.damage = members.flatMap(\.damage) + stored.damage + report.damage
     report.lost = replay.losses.filter { $0.through ?? .max > $0.after }
     report.lacksAccess = replay.lacksAccess
     try select(from: replay, wishes)
-    finish(replay)
+    finish(replay, at: microseconds)
   }
 
   /// Returns the writer of the result, in the format of etcd's snapshots.
@@ -170,15 +174,24 @@ package final class Rescue {
   }
 
   private func merge(_ tree: StoredVersions.Tree, into replay: inout Replay) throws {
-    if !checkpoint(at: tree.revision, logged: nil).lost.isEmpty {
-      stored.addLooseRecords(through: tree.revision ?? .max)
+    let logged = replay.space.firstLogged.map { $0 - 1 }
+    var revision = tree.revision
+    if revision != nil, replay.space.isAhead(of: checkpoint(at: revision, logged: logged)) {
+      revision = nil
+      report.damage.append("the database lacks writes that the log has, so a page of it is stale")
+    }
+    if !checkpoint(at: revision, logged: nil).lost.isEmpty {
+      stored.addLooseRecords(through: revision ?? .max)
     }
 
-    let logged = replay.space.firstLogged.map { $0 - 1 }
-    let checkpoint = checkpoint(at: tree.revision, logged: logged)
-    try replay.space.merge(checkpoint, stored, at: tree.revision)
+    let checkpoint = checkpoint(at: revision, logged: logged)
+    // A later compaction may have erased a deletion, and a higher revision shows other data before the log.
+    let beginning = replay.wholeThrough.flatMap {
+      checkpoint.horizon <= $0 && stored.highest <= replay.space.revisions.upperBound ? $0 : nil
+    }
+    try replay.space.merge(checkpoint, stored, at: revision, wholeThrough: beginning ?? 0)
     replay.adopt(tree.salvaged)
-    replay.losses = checkpoint.lost.ranges.map {
+    replay.losses = checkpoint.lost(after: beginning ?? 0).ranges.map {
       LostWrites(
         after: $0.lowerBound - 1, through: $0.upperBound == .max ? nil : $0.upperBound - 1,
         cause: .pages)
@@ -285,9 +298,11 @@ package final class Rescue {
   }
 
   /// Gives revisions to the writes that have none, and raises the store's above all that clients have seen.
-  private func finish(_ replay: Replay) {
-    let known = replay.space.revisions
-    var revision = max(stored.highest, known.lowerBound) + RescueLimits.revisionBump
+  private func finish(_ replay: Replay, at microseconds: Int64) {
+    // The files may show no revision at all, but no store makes a million revisions a second.
+    let known = max(stored.highest, replay.space.revisions.lowerBound)
+    let isClockAhead = microseconds > max(known, RescueLimits.plausibleMicroseconds)
+    var revision = isClockAhead ? microseconds : known + RescueLimits.revisionBump
     for index in result.indices {
       var version = result[index].version
       if version.modified == 0 {

@@ -9,7 +9,10 @@ public enum RescueLimits {
   /// How many keys the deletions of ranges in the log may have to look at, in total.
   public static let rangeDeletionSteps = 1_000_000_000
 
-  /// How far the result's revision is above the last one that is known. etcd's manual advises the same.
+  /// A clock before 2001 has not been set.
+  static let plausibleMicroseconds: Int64 = 1_000_000_000_000_000
+  /// How far the result's revision is above the last one that is known, if the clock is of no use.
+  /// etcd's manual advises the same.
   static let revisionBump: Int64 = 1_000_000_000
   /// A higher revision is damage.
   static let revisionMax: Int64 = 1 << 60

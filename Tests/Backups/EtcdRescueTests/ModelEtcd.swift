@@ -23,6 +23,7 @@ struct ModelEtcd {
   private(set) var revision: Int64 = 1
   private(set) var requests: [Bytes] = []
   private var records: [Record] = []
+  var usesLeases = true
   private var compacted: Int64 = 0
   private var leases: Set<Int64> = []
   /// The revisions that each key has had, and that a client may still compare with.
@@ -40,7 +41,7 @@ struct ModelEtcd {
     let read = isStale ? past[key]?.dropLast().last ?? 0 : live[key]?.modified ?? 0
 
     switch Int.random(in: 0..<40, using: &random) {
-    case 0: grant(Int64(requests.count) + 1)
+    case 0 where usesLeases: grant(Int64(requests.count) + 1)
     case 1: leases.min().map { revoke($0) }
     case 2..<10 where read > 0: write(key, nil, expecting: read, lease: 0)
     default:
@@ -129,7 +130,8 @@ struct ModelEtcd {
 
   // MARK: Files
 
-  func database() throws -> Bytes {
+  /// - Parameter lacking: the number of last revisions that a stale page does not have.
+  func database(lacking: Int64 = 0) throws -> Bytes {
     var state = SnapshotState()
     state.consistentIndex = LogIndex(UInt64(requests.count))
     state.term = Term(2)
@@ -137,7 +139,8 @@ struct ModelEtcd {
     state.members = [SnapshotMember(id: MemberID(1), name: "m", peerURLs: [])]
     state.leases = leases.map { SnapshotLease(id: LeaseID($0), timeToLive: 60) }
 
-    let stored = records.map { record in
+    let written = records.filter { $0.revision.main.rawValue <= revision - lacking }
+    let stored = written.map { record in
       let pair = Self.message { writer in
         writer.appendBytesField(1, record.key)
         guard let version = record.version else { return }

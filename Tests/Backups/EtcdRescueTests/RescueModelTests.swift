@@ -14,7 +14,8 @@ struct RescueModelTests {
     var log: Bytes
     let older: Bytes
 
-    init(using random: inout SplitMix64) throws {
+    /// - Parameter isYoung: whether the log has its beginning, and the compaction is early.
+    init(using random: inout SplitMix64, isYoung: Bool = false) throws {
       func work(_ etcd: inout ModelEtcd, _ steps: Range<Int>) {
         for _ in 0..<Int.random(in: steps, using: &random) {
           etcd.step(using: &random)
@@ -23,11 +24,11 @@ struct RescueModelTests {
       work(&etcd, 30..<150)
       older = try etcd.database()
       work(&etcd, 30..<150)
-      etcd.compact(Int64.random(in: 1..<etcd.revision, using: &random))
+      etcd.compact(Int64.random(in: 1..<(isYoung ? 3 : etcd.revision), using: &random))
       database = try etcd.database()
       let applied = etcd.requests.count
       work(&etcd, 0..<20)
-      let isWhole = Int.random(in: 0..<4, using: &random) == 0
+      let isWhole = isYoung || Int.random(in: 0..<4, using: &random) == 0
       log = etcd.log(from: isWhole ? 1 : Int.random(in: 1...applied, using: &random))
     }
 
@@ -77,11 +78,82 @@ struct RescueModelTests {
   }
 
   @Test(
+    "a damaged database costs nothing that the log has before its first hole",
+    arguments: TestSettings.seeds(60, long: 5_000))
+  func beginning(seed: UInt64) throws {
+    var random = SplitMix64(seed: seed)
+    var scene = try Scene(using: &random, isYoung: true)
+    scene.damageDatabase(using: &random)
+    let hole = Int.random(in: 1_024..<scene.log.count - 5_120, using: &random) / 512 * 512
+    scene.log.replaceSubrange(hole..<hole + 512, with: repeatElement(0, count: 512))
+
+    let results = try [nil, scene.database].map { database in
+      let member = try DirectorySalvage(database: database, log: [scene.log])
+      return try Rescue([member], snapshot: nil, Rescue.Wishes())
+    }
+    let whole = try #require(results[0].report.lost.map(\.after).min())
+    for lost in results[1].report.lost {
+      #expect(lost.after >= whole)
+    }
+
+    let found = try results.map(contents)
+    let named = Set(results[1].report.doubtful.filter(\.isIncluded).map(\.key))
+    for (key, version) in scene.etcd.live where version.modified <= whole && !named.contains(key) {
+      #expect(found[1][key] == version.value || found[0][key] != version.value)
+    }
+  }
+
+  @Test(
+    "a stale last page hides no write of the log", arguments: TestSettings.seeds(60, long: 5_000))
+  func staleEnd(seed: UInt64) throws {
+    var random = SplitMix64(seed: seed)
+    var etcd = ModelEtcd()
+    etcd.usesLeases = Bool.random(using: &random)
+    while etcd.revision < 60 {
+      etcd.step(using: &random)
+    }
+    etcd.compact(50)
+    let (first, start) = (etcd.requests.count + 1, etcd.revision)
+    let lacking = Int64.random(in: 1..<8, using: &random)
+    let end = start + lacking + Int64.random(in: 0..<30, using: &random)
+    while etcd.revision < end {
+      etcd.step(using: &random)
+    }
+
+    let member = try DirectorySalvage(
+      database: etcd.database(lacking: lacking), log: [etcd.log(from: first)])
+    let rescue = try Rescue([member], snapshot: nil, Rescue.Wishes())
+    let found = try contents(of: rescue)
+    let named = Set(rescue.report.doubtful.map(\.key))
+    for key in Set(found.keys).union(etcd.live.keys).subtracting(named) {
+      // A creation that is missing may have failed on a key that a lease has taken since.
+      let isNew = etcd.live[key]?.created ?? 0 > end - lacking
+      if etcd.usesLeases, isNew, rescue.report.damage.isEmpty { continue }
+
+      let isRight = found[key] == etcd.live[key]?.value
+      #expect(isRight, "\(String(decoding: key, as: UTF8.self)): \(rescue.report)")
+    }
+  }
+
+  @Test("the revision is the time, and a billion higher than the last if the clock is behind")
+  func revision() throws {
+    var random = SplitMix64(seed: 1)
+    let scene = try Scene(using: &random)
+    let member = try DirectorySalvage(database: scene.database, log: [scene.log])
+    let now: Int64 = 1_800_000_000_000_000
+
+    for (clock, base) in [(now, now), (60_000_000, scene.etcd.revision + 1_000_000_000)] {
+      let rescue = try Rescue([member], snapshot: nil, Rescue.Wishes(), microseconds: clock)
+      #expect((base...base + 100).contains(rescue.report.revision.rawValue))
+    }
+  }
+
+  @Test(
     "each key that is missing, stale or revived is named, or was written in a revision that is called lost",
     arguments: TestSettings.seeds(200, long: 20_000))
   func damaged(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)
-    var scene = try Scene(using: &random)
+    var scene = try Scene(using: &random, isYoung: Int.random(in: 0..<4, using: &random) == 0)
     let kind = Int.random(in: 0..<3, using: &random)
     if kind != 0 {
       scene.damageDatabase(using: &random)

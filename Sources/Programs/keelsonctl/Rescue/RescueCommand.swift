@@ -2,7 +2,9 @@ internal import ArgumentParser
 internal import Glibc
 internal import KeelsonDescriptors
 internal import KeelsonDocuments
+internal import KeelsonEnvironment
 internal import KeelsonEtcdRescue
+internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
 internal import KeelsonSnapshotFile
 internal import KeelsonSnapshotInput
@@ -91,7 +93,10 @@ struct RescueCommand: AsyncParsableCommand {
     var wishes = Rescue.Wishes()
     wishes.keepsDoubtful = keepDoubtful
     wishes.keys = keep.map { Bytes($0.utf8) }
-    do { return try Rescue(members, snapshot: older, wishes) } catch let error as RescueError {
+    let now = LinuxClock().wallTime().nanoseconds / 1_000
+    do {
+      return try Rescue(members, snapshot: older, wishes, microseconds: now)
+    } catch let error as RescueError {
       throw Failure(.error, "nothing was written, because \(error)")
     }
   }

@@ -134,21 +134,24 @@ struct RescueSummary {
     let lacksMembers = report.lost.contains { $0.cause != .pages && $0.through == nil }
     let warning =
       "If a majority of the members still runs, it has newer data: replace the dead member instead."
+    // Nothing may start after a failed step: on an empty directory, etcd begins an empty cluster.
     let steps = [
       "mv /etc/kubernetes/manifests /etc/kubernetes/manifests-stopped",
       "# Wait until 'crictl ps' shows neither etcd nor kube-apiserver\(own == nil ? " on any node" : "").",
       ShellWord.line(
-        ["etcdutl", "snapshot", "restore", file, "--data-dir", "/var/lib/etcd/rescued"] + restore),
-      "mkdir /var/lib/etcd/damaged && mv /var/lib/etcd/member /var/lib/etcd/damaged/",
-      "mv /var/lib/etcd/rescued/member /var/lib/etcd/",
-      "mv /etc/kubernetes/manifests-stopped /etc/kubernetes/manifests",
+        ["etcdutl", "snapshot", "restore", file, "--data-dir", "/var/lib/etcd/rescued"] + restore)
+        + " &&",
+      "  mkdir -p /var/lib/etcd/damaged &&",
+      "  mv --backup=numbered /var/lib/etcd/member /var/lib/etcd/damaged/ &&",
+      "  mv /var/lib/etcd/rescued/member /var/lib/etcd/ &&",
+      "  mv -T /etc/kubernetes/manifests-stopped /etc/kubernetes/manifests",
     ]
     let names = [
       "NAME and URL are the node's --name and --initial-advertise-peer-urls in etcd.yaml.",
       "--initial-cluster must list just the nodes on which you restore.",
     ]
     return (lacksMembers ? [warning] : []) + section("Next, with kubeadm, on \(place):", steps)
-      + (own == nil ? names : [])
+      + (own == nil ? names : []) + ["etcdutl is in etcd's release archive and in its image."]
   }
 }
 
@@ -156,7 +159,7 @@ extension LostWrites.Cause {
   fileprivate var text: String {
     switch self {
     case .beforeLog: "there is no database, and the log does not reach back to the start"
-    case .pages: "their pages are damaged, and the log does not have them"
+    case .pages: "their pages are damaged, and the log cannot replace them"
     case .hole(let entries):
       "the log lacks the entries \(entries.lowerBound) to \(entries.upperBound)"
     case .fork: "etcd has dropped entries from its log, in a repair or with --force-new-cluster"

@@ -284,6 +284,23 @@ class Command(Rescuing):
         )
         self.assertIn("keelsonctl rescue", takeover.stderr)
 
+    def test_the_printed_steps_stop_at_a_failure_and_can_be_repeated(self):
+        truth = self.fill(b"a")
+        self.etcd.process.kill()
+        manifests = self.folder / "manifests"
+        manifests.mkdir()
+        steps = "\n".join(line for line in must_run(KEELSONCTL, "rescue", self.etcd.data, self.result).splitlines() if line[:1] == " ")
+        steps = steps.replace("/var/lib/etcd", str(self.etcd.data)).replace("/etc/kubernetes", str(self.folder))
+
+        before = self.digest()
+        self.assertNotEqual(run("bash", "-c", f"PATH=/usr/bin:/bin\netcdutl() {{ false; }}\n{steps}").returncode, 0)
+        self.assertEqual((self.digest(), manifests.exists()), (before, False))
+        for _ in range(2):
+            must_run("bash", "-c", f"PATH={PEERS}/bin:$PATH\n{steps}")
+            self.assertEqual(list(manifests.iterdir()), [])
+        self.assertEqual(len(list(self.etcd.data.glob("damaged/member*"))), 2)
+        self.assertEqual(values(self.etcd.launch().wait().keys()), truth)
+
     def test_a_cut_log_or_a_bad_page_stops_the_others(self):
         self.fill(b"a")
         self.save("committed.db")
@@ -316,6 +333,23 @@ class Command(Rescuing):
             "of the same member",
             self.error("rescue", self.etcd.data, copy_directory(self.etcd.data, self.folder / "copy"), self.folder / "x"),
         )
+
+    def test_the_log_corrects_a_stale_last_page(self):
+        self.fill(b"a")
+        shutil.copy(self.save("origin.db"), self.result)
+        self.etcd.process.kill()
+        self.restored(self.etcd)
+        self.fill(b"b")
+        old = self.save("old.db").read_bytes()[:-32]
+        self.etcdctl("txn", stdin='mod("created") = "0"\n\nput created x\n\n\n')
+        index = max(re.findall(rb"(?s)consistent_index.{8}", self.save("new.db").read_bytes()))
+        truth = values(self.etcd.keys())
+        self.etcd.process.kill()
+        (self.etcd.data / "member/snap/db").write_bytes(re.sub(rb"(?s)consistent_index.{8}", lambda _: index, old))
+
+        report = self.rescue(self.etcd.data)
+        self.assertEqual(values(read_snapshot(self.result)).keys() ^ truth.keys(), set(), report)
+        self.assertIn("a page of it is stale", str(report["damage"]))
 
     def test_the_log_that_etcd_has_cut_is_read(self):
         truth = self.fill(b"a", 60)
