@@ -13,10 +13,6 @@ package struct RestoreAdvice {
     bindings, changes of roles, changes of etcd's users and passwords, and 'auth enable'.
     """
 
-  package static let help = """
-    The store gets feature level 5. To run a release before 0.2.0 on it, restore with that release.
-    """
-
   /// How the member of the restored directory is started.
   enum Launcher {
     case systemd

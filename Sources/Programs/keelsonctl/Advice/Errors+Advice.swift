@@ -11,8 +11,8 @@ extension KeelsonError: AdvisingError {
   package var advice: Advice? {
     if connectionErrors[Settings.defaultEndpoint] == .refused {
       return """
-        A member with the Kubernetes API listens on a socket by default. Use sudo for the \
-        package's service, or give --endpoints unix://DATA-DIR/etcd.sock.
+        A member with the Kubernetes API listens on a socket by default. For the package's \
+        service, start it and use sudo. Otherwise give --endpoints unix://DATA-DIR/etcd.sock.
         """
     }
     return connectionErrors.values.contains(.otherName) ? .certificateName : nil

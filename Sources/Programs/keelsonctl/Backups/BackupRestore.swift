@@ -22,8 +22,6 @@ struct BackupRestore: AsyncParsableCommand {
 
       If the target has lost later changes, or with --allow-revoked, revoked credentials are \
       valid again. \(RestoreAdvice.repetitionHelp)
-
-      \(RestoreAdvice.help)
       """,
     examples: [
       "keelsonctl backup restore --backup-target s3://backups/prod --data-dir data",

@@ -28,8 +28,6 @@ struct SnapshotRestore: AsyncParsableCommand {
       A snapshot knows nothing of later events, so credentials that were revoked after it was \
       saved are valid again. \(RestoreAdvice.repetitionHelp)
 
-      \(RestoreAdvice.help)
-
       Example:
         keelsonctl snapshot restore backup.db --data-dir ./data
         keelsonctl snapshot restore /var/lib/etcd --data-dir /var/lib/keelson
