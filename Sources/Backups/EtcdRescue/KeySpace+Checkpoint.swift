@@ -65,6 +65,22 @@ extension KeySpace {
     }
   }
 
+  /// Doubts each put whose lease neither the log nor a database has, because etcd refuses such a put.
+  mutating func doubtPuts(withLeasesOtherThan stored: Set<LeaseID>) {
+    let known = stored.union(leases.keys).union([.none])
+    for index in keys.values.indices {
+      if !known.contains(keys.values[index].creation?.lease ?? .none) {
+        keys.values[index].creation = nil
+      }
+      if known.contains(keys.values[index].version?.lease ?? .none) { continue }
+
+      keys.values[index].isAssumed = true
+      keys.values[index].dependsOnItself = false
+      keys.values[index].replaced = 0
+      keys.values[index].doubt = .uncertainWrite
+    }
+  }
+
   /// Whether the log has a write that must have succeeded, and that the trees lack. Their last page is
   /// then a stale one, which breaks no rule by itself.
   func isAhead(of checkpoint: Checkpoint) -> Bool {
@@ -74,13 +90,16 @@ extension KeySpace {
         return false
       }
       guard let record = verdict.version else {
-        let mustExist = logged.mustExist && hadNoLease(logged, at: key)
+        let mustExist =
+          logged.creation.map { $0.revocations == revocations || hadNoLease(logged, at: key) }
+          ?? false
         return logged.version != nil && (!logged.isAssumed || mustExist)
       }
 
-      // Only a later version could have made the request fail.
-      let hasSucceeded = !logged.isAssumed || logged.dependsOnItself
-      return revoked.contains(record.lease) || hasSucceeded && verdict.revision <= logged.after
+      if revoked.contains(record.lease) { return true }
+      if !logged.isAssumed { return verdict.revision <= logged.after }
+      // A comparison with a higher revision proves nothing, because that may be from before a restore.
+      return verdict.revision == logged.replaced
     }
   }
 

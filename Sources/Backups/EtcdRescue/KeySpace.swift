@@ -26,10 +26,19 @@ struct KeySpace {
     var isGuarded = false
     /// Whether nothing but that comparison could make it fail.
     var dependsOnItself = false
-    /// Whether a client has tried to create it, and none to delete it since. Either way it then exists.
-    var mustExist = false
+    /// The last attempt to create it, unless a client has tried to delete it since.
+    var creation: Creation?
+    /// The highest revision that a write had as its sole condition. That version cannot be the last.
+    var replaced: Int64 = 0
     var isFromSnapshot = false
     var isVerified = false
+  }
+
+  /// Whatever its outcome, the key then exists until a lease takes it.
+  struct Creation {
+    let lease: LeaseID
+    /// The number of revocations before it.
+    let revocations: Int32
   }
 
   private struct Judgement {
@@ -63,6 +72,7 @@ struct KeySpace {
   /// The times to live of the leases that are known to exist.
   var leases: [LeaseID: Int64] = [:]
   private(set) var revoked: Set<LeaseID> = []
+  private(set) var revocations: Int32 = 0
   /// The ranges that were deleted since the last hole, with the keys in them that were unknown.
   private(set) var deletedRanges: [KeyRange] = []
   private var attached: [LeaseID: Set<Bytes>] = [:]
@@ -114,15 +124,17 @@ struct KeySpace {
     guard lease != .none else { return }
     leases[lease] = nil
     revoked.insert(lease)
+    revocations += 1
     let doomed = attached.removeValue(forKey: lease) ?? []
     let isCertain = doomed.contains { keys[$0].map(isKnown) == true }
     advance(least: isCertain ? 1 : 0, most: doomed.isEmpty && hasAllKeys ? 0 : 1)
     for key in doomed {
       guard let former = keys[key] else { continue }
       let doubt: RescueDoubt? = former.isAssumed ? .uncertainWrite : nil
-      set(
-        State(doubt: doubt, after: former.after, epoch: epoch, isAssumed: !isKnown(former)), at: key
-      )
+      var state = State(
+        doubt: doubt, after: former.after, epoch: epoch, isAssumed: !isKnown(former))
+      state.replaced = former.replaced
+      set(state, at: key)
     }
   }
 
@@ -170,12 +182,15 @@ struct KeySpace {
     func dependsOnItself(_ key: Bytes) -> Bool {
       isAccepted && transaction.comparisons.count == 1 && effects.compared[key] != nil
     }
+    func replaced(_ key: Bytes) -> Int64 {
+      max(keys[key]?.replaced ?? 0, dependsOnItself(key) ? effects.compared[key] ?? 0 : 0)
+    }
 
     for key in effects.skipped {
       var state = keys[key] ?? State(epoch: epoch)
       state.dependsOnItself = false
       state.isGuarded = false
-      state.mustExist = false
+      state.creation = nil
       state.isAssumed = true
       state.doubt = state.doubt ?? .uncertainWrite
       set(state, at: key)
@@ -188,6 +203,7 @@ struct KeySpace {
       state.doubt = !effects.isCertain && (hasAllKeys || isOtherKnown) ? .uncertainWrite : nil
       state.isGuarded = isGuarded(key)
       state.dependsOnItself = dependsOnItself(key)
+      state.replaced = replaced(key)
       set(state, at: key)
     }
     for (put, number) in effects.puts {
@@ -197,12 +213,13 @@ struct KeySpace {
       state.doubt = effects.isCertain ? nil : .uncertainWrite
       state.isGuarded = isGuarded(put.key)
       state.dependsOnItself = dependsOnItself(put.key)
-      state.mustExist = keys[put.key].map { $0.mustExist && $0.epoch == epoch } ?? false
+      state.replaced = replaced(put.key)
+      state.creation = keys[put.key].flatMap { $0.epoch == epoch ? $0.creation : nil }
       set(state, at: put.key)
       date(state, at: put.key)
     }
-    if isAccepted, let key = transaction.createdKey {
-      keys[key]?.mustExist = true
+    if isAccepted, let put = transaction.creation {
+      keys[put.key]?.creation = Creation(lease: put.lease, revocations: revocations)
     }
   }
 
@@ -360,12 +377,12 @@ struct KeySpace {
 }
 
 extension TransactionOperation {
-  /// The key that it puts on the sole condition that this key does not exist.
-  fileprivate var createdKey: Bytes? {
+  /// The put that it makes on the sole condition that this key does not exist.
+  fileprivate var creation: PutOperation? {
     guard comparisons.count == 1, comparisons[0].expectedRevision == 0,
       case .put(let put)? = success.first, put.key == comparisons[0].keys.key
     else { return nil }
-    return put.key
+    return put
   }
 }
 

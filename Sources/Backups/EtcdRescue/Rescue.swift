@@ -174,10 +174,17 @@ package final class Rescue {
   }
 
   private func merge(_ tree: StoredVersions.Tree, into replay: inout Replay) throws {
-    let logged = replay.space.firstLogged.map { $0 - 1 }
+    let leases = stored.trees.flatMap(\.salvaged.state.leases).map(\.id)
+    replay.space.doubtPuts(withLeasesOtherThan: Set(leases))
+
+    var logged = replay.space.firstLogged.map { $0 - 1 }
     var revision = tree.revision
     if revision != nil, replay.space.isAhead(of: checkpoint(at: revision, logged: logged)) {
       revision = nil
+      // The tree's last revision was what showed that it has the writes of a hole.
+      if replay.losses.contains(where: { $0.cause != .beforeLog }) {
+        logged = nil
+      }
       report.damage.append("the database lacks writes that the log has, so a page of it is stale")
     }
     if !checkpoint(at: revision, logged: nil).lost.isEmpty {

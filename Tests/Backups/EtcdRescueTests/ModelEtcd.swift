@@ -23,7 +23,8 @@ struct ModelEtcd {
   private(set) var revision: Int64 = 1
   private(set) var requests: [Bytes] = []
   private var records: [Record] = []
-  var usesLeases = true
+  /// The revision before the last revocation of a lease.
+  private(set) var lastRevocation: Int64 = 0
   private var compacted: Int64 = 0
   private var leases: Set<Int64> = []
   /// The revisions that each key has had, and that a client may still compare with.
@@ -41,7 +42,7 @@ struct ModelEtcd {
     let read = isStale ? past[key]?.dropLast().last ?? 0 : live[key]?.modified ?? 0
 
     switch Int.random(in: 0..<40, using: &random) {
-    case 0 where usesLeases: grant(Int64(requests.count) + 1)
+    case 0: grant(Int64(requests.count) + 1)
     case 1: leases.min().map { revoke($0) }
     case 2..<10 where read > 0: write(key, nil, expecting: read, lease: 0)
     default:
@@ -79,6 +80,7 @@ struct ModelEtcd {
 
   private mutating func revoke(_ lease: Int64) {
     leases.remove(lease)
+    lastRevocation = revision
     requests.append(
       Self.message { $0.appendBytesField(9, Self.message { $0.appendVarintField(1, lease) }) })
     let keys = live.filter { $0.value.lease == lease }.keys.sorted { isOrdered($0, before: $1) }

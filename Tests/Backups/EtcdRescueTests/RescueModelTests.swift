@@ -108,7 +108,6 @@ struct RescueModelTests {
   func staleEnd(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)
     var etcd = ModelEtcd()
-    etcd.usesLeases = Bool.random(using: &random)
     while etcd.revision < 60 {
       etcd.step(using: &random)
     }
@@ -127,11 +126,15 @@ struct RescueModelTests {
     let named = Set(rescue.report.doubtful.map(\.key))
     for key in Set(found.keys).union(etcd.live.keys).subtracting(named) {
       // A creation that is missing may have failed on a key that a lease has taken since.
-      let isNew = etcd.live[key]?.created ?? 0 > end - lacking
-      if etcd.usesLeases, isNew, rescue.report.damage.isEmpty { continue }
+      let created = etcd.live[key]?.created ?? 0
+      let isAmbiguous = created > end - lacking && created <= etcd.lastRevocation
+      if isAmbiguous, rescue.report.damage.isEmpty { continue }
 
       let isRight = found[key] == etcd.live[key]?.value
-      #expect(isRight, "\(String(decoding: key, as: UTF8.self)): \(rescue.report)")
+      #expect(
+        isRight,
+        "\(String(decoding: key, as: UTF8.self)), created in \(created), written in \(etcd.decisive[key] ?? []): \(rescue.report)"
+      )
     }
   }
 

@@ -81,7 +81,12 @@ def start_server(case, url):
         "--endpoint-reconciler-type=none",
         "--etcd-compaction-interval=0",
     )
-    server.wait_until(lambda: client.status("/readyz") == 200, interval=0.3)
+    try:
+        server.wait_until(lambda: client.status("/readyz") == 200, interval=0.3)
+    except AssertionError:
+        # A long run comes back to this port.
+        server.kill()
+        raise
     return server, client
 
 

@@ -334,22 +334,49 @@ class Command(Rescuing):
             self.error("rescue", self.etcd.data, copy_directory(self.etcd.data, self.folder / "copy"), self.folder / "x"),
         )
 
-    def test_the_log_corrects_a_stale_last_page(self):
+    def begin_on_a_snapshot(self):
         self.fill(b"a")
         shutil.copy(self.save("origin.db"), self.result)
         self.etcd.process.kill()
         self.restored(self.etcd)
+
+    def write_if(self, key, revision, request):
+        self.etcdctl("txn", stdin=f'mod("{key}") = "{revision}"\n\n{request}\n\n\n')
+
+    def test_refused_requests_from_before_a_restore_are_no_damage(self):
+        self.begin_on_a_snapshot()
+        self.write_if("a1", 500, "del a1")
+        self.write_if("a2", 500, "put a2 refused")
+        self.write_if("event", 0, "put event refused --lease=77")
+        self.etcdctl("put", "plain", "refused", "--lease=77")
+        truth = self.fill(b"b")
+        self.save("committed.db")
+        self.etcd.process.kill()
+
+        report = self.rescue(self.etcd.data)
+        self.assertEqual((report["complete"], report["damage"]), (True, []), report)
+        self.assertEqual(values(read_snapshot(self.result)), truth)
+
+    def test_the_log_corrects_a_stale_last_page(self):
+        self.begin_on_a_snapshot()
+        self.etcdctl("lease", "revoke", self.etcdctl("lease", "grant", "900").stdout.split()[1])
         self.fill(b"b")
         old = self.save("old.db").read_bytes()[:-32]
-        self.etcdctl("txn", stdin='mod("created") = "0"\n\nput created x\n\n\n')
+        for number in range(8):
+            self.write_if(f"created{number}", 0, f"put created{number} {'x' * 600}")
         index = max(re.findall(rb"(?s)consistent_index.{8}", self.save("new.db").read_bytes()))
-        truth = values(self.etcd.keys())
+        revisions = self.etcd.keys()
         self.etcd.process.kill()
         (self.etcd.data / "member/snap/db").write_bytes(re.sub(rb"(?s)consistent_index.{8}", lambda _: index, old))
 
         report = self.rescue(self.etcd.data)
-        self.assertEqual(values(read_snapshot(self.result)).keys() ^ truth.keys(), set(), report)
+        self.assertEqual(values(read_snapshot(self.result)).keys() ^ revisions.keys(), set(), report)
         self.assertIn("a page of it is stale", str(report["damage"]))
+
+        log = max(self.etcd.data.glob("member/wal/*.wal"))
+        overwrite(log, log.read_bytes().index(b"created3") // 512 * 512, bytes(512))
+        first_missing = min(revision for key, (_, revision) in revisions.items() if key.startswith(b"created"))
+        self.assertEqual(self.rescue(self.etcd.data)["lost"][0]["afterRevision"], first_missing - 1)
 
     def test_the_log_that_etcd_has_cut_is_read(self):
         truth = self.fill(b"a", 60)
