@@ -1,4 +1,5 @@
 internal import KeelsonAccess
+internal import KeelsonMVCC
 internal import KeelsonMember
 package import KeelsonPrimitives
 internal import KeelsonReplicaCore
@@ -150,9 +151,15 @@ package final class Rescue {
       return replay
     }
 
-    let index = min(tree.salvaged.state.consistentIndex, LogIndex(1 << 62))
+    var index = min(tree.salvaged.state.consistentIndex, LogIndex(1 << 62))
     let hasEnd = members.contains(where: \.log.hasItsEnd) && log.isContinuous(after: index)
     try replay.run(through: index)
+    // The page with the index can be stale too. The later requests would then be judged a second time.
+    if let later = try indexOfLastPut(behind: replay) {
+      index = later
+      try replay.run(through: index)
+    }
+
     // A whole log is better than any database, unless that shows that it began on other data.
     if replay.losses.isEmpty, replay.space.hasAllKeys {
       if replay.space.revisions.upperBound < tree.revision ?? 0 {
@@ -171,6 +178,22 @@ package final class Rescue {
       try replay.space.addUndated(checkpoint(at: nil, logged: nil), stored, after: revision)
     }
     return replay
+  }
+
+  /// Returns the index of the entry that wrote the databases' last value, if a replay has not reached it.
+  private func indexOfLastPut(behind replay: Replay) throws -> LogIndex? {
+    let puts = stored.newest.lazy.filter { $0.value.version != nil }
+    guard let (key, copy) = puts.max(by: { $0.value.revision < $1.value.revision }),
+      let record = copy.version, replay.space.keys[key]?.version?.hasContent(of: record) != true
+    else { return nil }
+
+    for position in log.items.indices where log.items[position].index > replay.index {
+      let written = try log.entry(at: position).change?.transaction?.puts ?? []
+      if written.contains(where: { $0.key == key && .init($0.value) == record.value }) {
+        return log.items[position].index
+      }
+    }
+    return nil
   }
 
   private func merge(_ tree: StoredVersions.Tree, into replay: inout Replay) throws {

@@ -378,6 +378,20 @@ class Command(Rescuing):
         first_missing = min(revision for key, (_, revision) in revisions.items() if key.startswith(b"created"))
         self.assertEqual(self.rescue(self.etcd.data)["lost"][0]["afterRevision"], first_missing - 1)
 
+    def test_a_stale_index_replays_nothing_twice(self):
+        self.fill(b"a")
+        index = max(re.findall(rb"(?s)consistent_index.{8}", self.save("old.db").read_bytes()))
+        self.write_if("gone", 0, "put gone x")
+        self.write_if("gone", self.etcd.keys()[b"gone"][1], "del gone")
+        self.etcd.compact()
+        truth = self.fill(b"b")
+        new = self.save("new.db").read_bytes()[:-32]
+        self.etcd.process.kill()
+        (self.etcd.data / "member/snap/db").write_bytes(re.sub(rb"(?s)consistent_index.{8}", lambda _: index, new))
+
+        report = self.rescue(self.etcd.data)
+        self.assertEqual(values(read_snapshot(self.result)).keys() ^ truth.keys(), set(), report)
+
     def test_the_log_that_etcd_has_cut_is_read(self):
         truth = self.fill(b"a", 60)
         self.save("committed.db")
