@@ -183,7 +183,9 @@ extension KeySpace {
       ? verdict.version == nil && checkpoint.lost.isEmpty && hadNoLease(logged, at: key)
       : verdict.revision == logged.after && verdict.version != nil && verdict.doubt == nil
         && checkpoint.lost.last ?? 0 <= verdict.revision
-    guard wasExpected, logged.dependsOnItself else { return state }
+    // A lease may have taken that version before the request, and its deletion may be in a damaged page.
+    let mayHaveExpired = verdict.version.map { revoked.contains($0.lease) } ?? false
+    guard wasExpected, !mayHaveExpired, logged.dependsOnItself else { return state }
     state.isAssumed = false
     state.doubt = nil
     return state
