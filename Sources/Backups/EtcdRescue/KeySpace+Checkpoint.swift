@@ -65,44 +65,6 @@ extension KeySpace {
     }
   }
 
-  /// Doubts each put whose lease neither the log nor a database has, because etcd refuses such a put.
-  mutating func doubtPuts(withLeasesOtherThan stored: Set<LeaseID>) {
-    let known = stored.union(leases.keys).union([.none])
-    for index in keys.values.indices {
-      if !known.contains(keys.values[index].creation?.lease ?? .none) {
-        keys.values[index].creation = nil
-      }
-      if known.contains(keys.values[index].version?.lease ?? .none) { continue }
-
-      keys.values[index].isAssumed = true
-      keys.values[index].dependsOnItself = false
-      keys.values[index].replaced = 0
-      keys.values[index].doubt = .uncertainWrite
-    }
-  }
-
-  /// Whether the log has a write that must have succeeded, and that the trees lack. Their last page is
-  /// then a stale one, which breaks no rule by itself.
-  func isAhead(of checkpoint: Checkpoint) -> Bool {
-    keys.contains { key, logged in
-      let verdict = checkpoint.verdict(on: key, logged: logged.version)
-      guard logged.epoch == epoch, checkpoint.decides(verdict, after: logged.after) else {
-        return false
-      }
-      guard let record = verdict.version else {
-        let mustExist =
-          logged.creation.map { $0.revocations == revocations || hadNoLease(logged, at: key) }
-          ?? false
-        return logged.version != nil && (!logged.isAssumed || mustExist)
-      }
-
-      if revoked.contains(record.lease) { return true }
-      if !logged.isAssumed { return verdict.revision <= logged.after }
-      // A comparison with a higher revision proves nothing, because that may be from before a restore.
-      return verdict.revision == logged.replaced
-    }
-  }
-
   /// Adds the records that have no place in the log, because it lacks their revisions.
   /// - Parameter merged: the revision up to which records were merged before.
   mutating func addUndated(_ checkpoint: Checkpoint, _ stored: StoredVersions, after merged: Int64)
@@ -184,7 +146,7 @@ extension KeySpace {
       : verdict.revision == logged.after && verdict.version != nil && verdict.doubt == nil
         && checkpoint.lost.last ?? 0 <= verdict.revision
     // A lease may have taken that version before the request, and its deletion may be in a damaged page.
-    let mayHaveExpired = verdict.version.map { revoked.contains($0.lease) } ?? false
+    let mayHaveExpired = verdict.version.map { isRevoked($0.lease) } ?? false
     guard wasExpected, !mayHaveExpired, logged.dependsOnItself else { return state }
     state.isAssumed = false
     state.doubt = nil
@@ -194,6 +156,6 @@ extension KeySpace {
   /// A lease may have taken the version that made a creation fail. kube-apiserver gives one to all objects
   /// of a resource, or to none.
   private func hadNoLease(_ logged: State, at key: Bytes) -> Bool {
-    revoked.isEmpty || logged.version?.lease == LeaseID.none && RescuedObject(key: key) != nil
+    revocations.isEmpty || logged.version?.lease == LeaseID.none && RescuedObject(key: key) != nil
   }
 }

@@ -37,13 +37,7 @@ struct KeySpace {
   /// Whatever its outcome, the key then exists until a lease takes it.
   struct Creation {
     let lease: LeaseID
-    /// The number of revocations before it.
-    let revocations: Int32
-  }
-
-  private struct Judgement {
-    var holds: Bool
-    var isCertain: Bool
+    let position: Int
   }
 
   /// The writes that a transaction makes.
@@ -71,8 +65,8 @@ struct KeySpace {
 
   /// The times to live of the leases that are known to exist.
   var leases: [LeaseID: Int64] = [:]
-  private(set) var revoked: Set<LeaseID> = []
-  private(set) var revocations: Int32 = 0
+  /// The position in the log at which each lease was revoked.
+  private(set) var revocations: [LeaseID: Int] = [:]
   /// The ranges that were deleted since the last hole, with the keys in them that were unknown.
   private(set) var deletedRanges: [KeyRange] = []
   private var attached: [LeaseID: Set<Bytes>] = [:]
@@ -86,6 +80,10 @@ struct KeySpace {
   }
 
   var isExact: Bool { revisions.lowerBound == revisions.upperBound }
+
+  func isRevoked(_ lease: LeaseID) -> Bool { revocations[lease] != nil }
+
+  func isKnown(_ state: State) -> Bool { state.epoch == epoch && !state.isAssumed }
 
   mutating func set(_ state: State, at key: Bytes) {
     var state = state
@@ -110,21 +108,20 @@ struct KeySpace {
   /// Whether the log has deleted a key that no request has named.
   mutating func isSwept(_ key: Bytes, _ version: KeyVersion) throws(SnapshotError) -> Bool {
     try spend(deletedRanges.count)
-    return revoked.contains(version.lease) || deletedRanges.contains { $0.contains(key) }
+    return isRevoked(version.lease) || deletedRanges.contains { $0.contains(key) }
   }
 
   // MARK: Requests
 
   mutating func grant(_ lease: LeaseID, seconds: Int64) {
     leases[lease] = leases[lease] ?? seconds
-    revoked.remove(lease)
+    revocations[lease] = nil
   }
 
-  mutating func revoke(_ lease: LeaseID) {
+  mutating func revoke(_ lease: LeaseID, at position: Int) {
     guard lease != .none else { return }
     leases[lease] = nil
-    revoked.insert(lease)
-    revocations += 1
+    revocations[lease] = position
     let doomed = attached.removeValue(forKey: lease) ?? []
     let isCertain = doomed.contains { keys[$0].map(isKnown) == true }
     advance(least: isCertain ? 1 : 0, most: doomed.isEmpty && hasAllKeys ? 0 : 1)
@@ -147,7 +144,7 @@ struct KeySpace {
     for (put, _) in effects.puts {
       // etcd rejects the whole transaction for a missing lease, or for nothing to keep.
       let keepsNothing = (put.ignoresValue || put.ignoresLease) && keys[put.key]?.version == nil
-      if revoked.contains(put.lease) || keepsNothing {
+      if isRevoked(put.lease) || keepsNothing {
         return advance(least: 0, most: keepsNothing && !hasAllKeys ? 1 : 0)
       }
       if put.lease != .none, leases[put.lease] == nil, hasAllKeys {
@@ -219,7 +216,7 @@ struct KeySpace {
       date(state, at: put.key)
     }
     if isAccepted, let put = transaction.creation {
-      keys[put.key]?.creation = Creation(lease: put.lease, revocations: revocations)
+      keys[put.key]?.creation = Creation(lease: put.lease, position: position)
     }
   }
 
@@ -305,75 +302,6 @@ struct KeySpace {
       throw .unsupported(detail: "the log deletes too many ranges for a store of this size")
     }
   }
-
-  // MARK: Comparisons
-
-  func isKnown(_ state: State) -> Bool { state.epoch == epoch && !state.isAssumed }
-
-  /// What is unknown is taken to hold, because most requests succeed.
-  private mutating func judge(_ comparison: Comparison) -> Judgement {
-    let unknown = Judgement(holds: true, isCertain: false)
-    guard comparison.keys.isSingleKey else { return unknown }
-    let state = keys[comparison.keys.key]
-    if let revision = comparison.expectedRevision { return judge(state, hasRevision: revision) }
-    guard state.map(isKnown) ?? hasAllKeys else { return unknown }
-
-    let version = state?.version
-    let (actual, expected): (Int64, Int64)
-    switch comparison.target {
-    case .version(let number): (actual, expected) = (version?.number ?? 0, number)
-    case .createRevision(let revision): (actual, expected) = (version?.created ?? 0, revision)
-    case .modRevision(let revision): (actual, expected) = (version?.modified ?? 0, revision)
-    case .lease(let lease):
-      let holds = comparison.relation.holds(version?.lease.rawValue ?? 0, lease)
-      return Judgement(holds: holds, isCertain: true)
-    case .value(let value):
-      guard let version else { return Judgement(holds: false, isCertain: true) }
-      guard [.equal, .notEqual].contains(comparison.relation) else { return unknown }
-      let isEqual = version.value == .init(value)
-      return Judgement(holds: isEqual == (comparison.relation == .equal), isCertain: true)
-    }
-
-    // The numbers of a key that exists are at least 1.
-    if version != nil, actual == 0, expected > 0 { return unknown }
-    let least = version == nil ? 0 : max(actual, 1)
-    return Judgement(holds: comparison.relation.holds(least, expected), isCertain: true)
-  }
-
-  private mutating func judge(_ state: State?, hasRevision revision: Int64) -> Judgement {
-    guard let state else {
-      return Judgement(holds: revision == 0 || !hasAllKeys, isCertain: hasAllKeys)
-    }
-    let known = isKnown(state)
-    let isCurrent = state.epoch == epoch
-    if revision == 0 {
-      // Whether an assumed creation has failed or not, the key exists.
-      let exists = state.version != nil && state.doubt?.isLeftOut != true && isCurrent
-      let wasCreated = exists && state.dependsOnItself && state.after == 0
-      return Judgement(holds: !exists, isCertain: known || wasCreated)
-    }
-
-    guard let version = state.version else {
-      let holds = !known && revision > state.after
-      return Judgement(holds: holds, isCertain: !holds)
-    }
-    if revision == version.modified { return Judgement(holds: true, isCertain: known) }
-
-    let isFromDatabase = !state.isGuarded && version.modified != 0
-    if revision <= state.after || isFromDatabase && (known || revision < version.modified) {
-      return Judgement(holds: false, isCertain: true)
-    }
-    // The revision of a write that the replay has counted disagrees, so the count may be wrong.
-    guard version.modified == 0, isCurrent, state.isGuarded, revision <= RescueLimits.revisionMax,
-      known || revision >= firstLogged ?? .max
-    else { return Judgement(holds: true, isCertain: false) }
-
-    if known {
-      firstLogged = min(firstLogged ?? revision, revision)
-    }
-    revisions = max(revisions.lowerBound, revision)...max(revisions.upperBound, revision)
-    return Judgement(holds: true, isCertain: true)
-  }
 }
 
 extension TransactionOperation {
@@ -383,26 +311,5 @@ extension TransactionOperation {
       case .put(let put)? = success.first, put.key == comparisons[0].keys.key
     else { return nil }
     return put
-  }
-}
-
-extension Comparison {
-  /// The revision that kube-apiserver's kind of comparison expects. Zero expects no key.
-  fileprivate var expectedRevision: Int64? {
-    guard keys.isSingleKey, relation == .equal, case .modRevision(let revision) = target else {
-      return nil
-    }
-    return revision
-  }
-}
-
-extension Comparison.Relation {
-  fileprivate func holds(_ actual: Int64, _ expected: Int64) -> Bool {
-    switch self {
-    case .equal: actual == expected
-    case .notEqual: actual != expected
-    case .less: actual < expected
-    case .greater: actual > expected
-    }
   }
 }

@@ -82,6 +82,19 @@ struct MergedLog {
       ? next.place.term == state.term : next.place.term >= state.term
   }
 
+  /// Returns the index of the entry that wrote the databases' last record, unless one up to an index can have.
+  func indexOfLastRecord(in stored: StoredVersions, after index: LogIndex) throws -> LogIndex? {
+    guard let (key, record) = stored.newest.max(by: { $0.value.revision < $1.value.revision })
+    else { return nil }
+    func writes(_ position: Int) throws -> Bool {
+      try entry(at: position).change?.canWrite(record, at: key) == true
+    }
+
+    let split = items.indices.partitioningIndex { items[$0].index > index }
+    guard try (0..<split).last(where: writes) == nil else { return nil }
+    return try (split..<items.count).first(where: writes).map { items[$0].index }
+  }
+
   func value(at position: Int, put number: Int) throws -> Bytes {
     guard case let puts = try entry(at: position).change?.transaction?.puts ?? [],
       number < puts.count
@@ -111,17 +124,36 @@ extension StoreCommand {
     }
     return whole
   }
+
+  fileprivate func canWrite(_ record: StoredVersions.Copy, at key: Bytes) -> Bool {
+    if case .revokeLease(let lease) = self {
+      return record.version == nil && record.former?.lease == lease
+    }
+    guard let transaction else { return false }
+    let isLate = transaction.comparisons.contains {
+      $0.keys.key == key && $0.expectedRevision ?? .max < record.former?.revision ?? 0
+    }
+
+    return !isLate
+      && transaction.steps.contains { step in
+        switch step {
+        case .put(let put): put.key == key && .init(put.value) == record.version?.value
+        case .deleteRange(let deletion): record.version == nil && deletion.keys.contains(key)
+        case .range, .transaction: false
+        }
+      }
+  }
 }
 
 extension TransactionOperation {
-  /// The puts of both branches, at any depth.
-  var puts: [PutOperation] {
-    (success + failure).flatMap { step -> [PutOperation] in
-      switch step {
-      case .put(let put): [put]
-      case .transaction(let nested): nested.puts
-      case .range, .deleteRange: []
-      }
+  /// The steps of both branches, at any depth.
+  var steps: [Step] {
+    (success + failure).flatMap { step in
+      if case .transaction(let nested) = step { nested.steps } else { [step] }
     }
+  }
+
+  var puts: [PutOperation] {
+    steps.compactMap { if case .put(let put) = $0 { put } else { nil } }
   }
 }

@@ -70,7 +70,7 @@ struct Replay {
     access = tree.lacksAccess ? nil : try? AccessState(state)
     lacksAccess = access == nil
     alarms = Set(state.alarms)
-    for lease in state.leases where !space.revoked.contains(lease.id) {
+    for lease in state.leases where !space.isRevoked(lease.id) {
       space.leases[lease.id] = lease.timeToLive
     }
   }
@@ -113,7 +113,7 @@ struct Replay {
 
     switch command {
     case .store(.grantLease(let lease, let seconds)): space.grant(lease, seconds: seconds)
-    case .store(.revokeLease(let lease)): space.revoke(lease)
+    case .store(.revokeLease(let lease)): space.revoke(lease, at: position)
     case .store(let change):
       guard let transaction = change.transaction else { return }
       try space.apply(transaction, at: position, isAccepted: acceptance == true)

@@ -1,7 +1,7 @@
 internal import KeelsonAccess
 internal import KeelsonMVCC
 internal import KeelsonMember
-package import KeelsonPrimitives
+internal import KeelsonPrimitives
 internal import KeelsonReplicaCore
 package import KeelsonSnapshotFile
 
@@ -10,26 +10,6 @@ package import KeelsonSnapshotFile
 /// It replays the log up to the index of the newest database, merges the databases in there, and
 /// replays the rest.
 package final class Rescue {
-  /// The keys that the user wants although they are doubtful.
-  package struct Wishes {
-    /// Whether to keep what may have been deleted, apart from bindings and credentials.
-    package var keepsDoubtful = false
-    /// Keys, and prefixes that end with a slash.
-    package var keys: [Bytes] = []
-
-    package init() {}
-
-    fileprivate func includes(_ key: Bytes, _ doubt: RescueDoubt) -> Bool {
-      if keepsDoubtful, doubt == .mayBeDeleted, !RescuedObject.grantsAccess(key) { return true }
-      return keys.contains { Self.selects($0, key, doubt) }
-    }
-
-    fileprivate static func selects(_ wish: Bytes, _ key: Bytes, _ doubt: RescueDoubt) -> Bool {
-      wish == key
-        || doubt == .mayBeDeleted && wish.last == UInt8(ascii: "/") && key.starts(with: wish)
-    }
-  }
-
   package private(set) var report = RescueReport()
 
   private let stored = StoredVersions()
@@ -155,7 +135,8 @@ package final class Rescue {
     let hasEnd = members.contains(where: \.log.hasItsEnd) && log.isContinuous(after: index)
     try replay.run(through: index)
     // The page with the index can be stale too. The later requests would then be judged a second time.
-    if let later = try indexOfLastPut(behind: replay) {
+    if let later = try log.indexOfLastRecord(in: stored, after: index) {
+      report.damage.append("the database has writes after its index, so a page of it is stale")
       index = later
       try replay.run(through: index)
     }
@@ -180,29 +161,13 @@ package final class Rescue {
     return replay
   }
 
-  /// Returns the index of the entry that wrote the databases' last value, if a replay has not reached it.
-  private func indexOfLastPut(behind replay: Replay) throws -> LogIndex? {
-    let puts = stored.newest.lazy.filter { $0.value.version != nil }
-    guard let (key, copy) = puts.max(by: { $0.value.revision < $1.value.revision }),
-      let record = copy.version, replay.space.keys[key]?.version?.hasContent(of: record) != true
-    else { return nil }
-
-    for position in log.items.indices where log.items[position].index > replay.index {
-      let written = try log.entry(at: position).change?.transaction?.puts ?? []
-      if written.contains(where: { $0.key == key && .init($0.value) == record.value }) {
-        return log.items[position].index
-      }
-    }
-    return nil
-  }
-
   private func merge(_ tree: StoredVersions.Tree, into replay: inout Replay) throws {
     let leases = stored.trees.flatMap(\.salvaged.state.leases).map(\.id)
     replay.space.doubtPuts(withLeasesOtherThan: Set(leases))
 
     var logged = replay.space.firstLogged.map { $0 - 1 }
     var revision = tree.revision
-    if revision != nil, replay.space.isAhead(of: checkpoint(at: revision, logged: logged)) {
+    if revision != nil, replay.space.isAhead(of: checkpoint(at: revision, logged: logged), stored) {
       revision = nil
       // The tree's last revision was what showed that it has the writes of a hole.
       if replay.losses.contains(where: { $0.cause != .beforeLog }) {

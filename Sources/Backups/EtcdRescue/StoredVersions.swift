@@ -26,6 +26,8 @@ final class StoredVersions {
     let version: KeyVersion?
     /// The trees that have it, as bits. None has a loose record.
     var trees: UInt64
+    /// The version that it has replaced, if that has been read.
+    var former: (revision: Int64, lease: LeaseID)?
   }
 
   private(set) var databases: [BoltSalvage] = []
@@ -125,7 +127,9 @@ final class StoredVersions {
     let version = KeyVersion(
       place: place, value: .init(pair.value), lease: pair.lease, created: pair.created,
       modified: revision, number: pair.number)
-    let copy = Copy(revision: revision, version: record.isTombstone ? nil : version, trees: tree)
+    let copy = Copy(
+      revision: revision, version: record.isTombstone ? nil : version, trees: tree,
+      former: known?.version.map { ($0.modified, $0.lease) })
     guard let known, known.revision == revision else {
       newest[pair.key] = copy
       rivals[pair.key] = nil

@@ -23,8 +23,6 @@ struct ModelEtcd {
   private(set) var revision: Int64 = 1
   private(set) var requests: [Bytes] = []
   private var records: [Record] = []
-  /// The revision before the last revocation of a lease.
-  private(set) var lastRevocation: Int64 = 0
   private var compacted: Int64 = 0
   private var leases: Set<Int64> = []
   /// The revisions that each key has had, and that a client may still compare with.
@@ -80,7 +78,6 @@ struct ModelEtcd {
 
   private mutating func revoke(_ lease: Int64) {
     leases.remove(lease)
-    lastRevocation = revision
     requests.append(
       Self.message { $0.appendBytesField(9, Self.message { $0.appendVarintField(1, lease) }) })
     let keys = live.filter { $0.value.lease == lease }.keys.sorted { isOrdered($0, before: $1) }
@@ -133,9 +130,10 @@ struct ModelEtcd {
   // MARK: Files
 
   /// - Parameter lacking: the number of last revisions that a stale page does not have.
-  func database(lacking: Int64 = 0) throws -> Bytes {
+  /// - Parameter index: the one that a stale page has.
+  func database(lacking: Int64 = 0, index: Int? = nil) throws -> Bytes {
     var state = SnapshotState()
-    state.consistentIndex = LogIndex(UInt64(requests.count))
+    state.consistentIndex = LogIndex(UInt64(index ?? requests.count))
     state.term = Term(2)
     state.compacted = Revision(compacted)
     state.members = [SnapshotMember(id: MemberID(1), name: "m", peerURLs: [])]

@@ -125,16 +125,29 @@ struct RescueModelTests {
     let found = try contents(of: rescue)
     let named = Set(rescue.report.doubtful.map(\.key))
     for key in Set(found.keys).union(etcd.live.keys).subtracting(named) {
-      // A creation that is missing may have failed on a key that a lease has taken since.
-      let created = etcd.live[key]?.created ?? 0
-      let isAmbiguous = created > end - lacking && created <= etcd.lastRevocation
-      if isAmbiguous, rescue.report.damage.isEmpty { continue }
-
       let isRight = found[key] == etcd.live[key]?.value
       #expect(
         isRight,
-        "\(String(decoding: key, as: UTF8.self)), created in \(created), written in \(etcd.decisive[key] ?? []): \(rescue.report)"
-      )
+        "\(String(decoding: key, as: UTF8.self)) of \(etcd.decisive[key] ?? []): \(rescue.report)")
+    }
+  }
+
+  @Test("a stale index applies no request twice", arguments: TestSettings.seeds(30, long: 2_000))
+  func staleIndex(seed: UInt64) throws {
+    var random = SplitMix64(seed: seed)
+    let etcd = try Scene(using: &random).etcd
+    let index = etcd.requests.count - Int.random(in: 1..<40, using: &random)
+    let log = etcd.log(from: Int.random(in: 1...index, using: &random))
+
+    let member = try DirectorySalvage(database: etcd.database(index: index), log: [log])
+    let rescue = try Rescue([member], snapshot: nil, Rescue.Wishes())
+    let found = try contents(of: rescue)
+    let named = Set(rescue.report.doubtful.map(\.key))
+    for key in Set(found.keys).union(etcd.live.keys).subtracting(named) {
+      let isRight = found[key] == etcd.live[key]?.value
+      #expect(
+        isRight,
+        "\(String(decoding: key, as: UTF8.self)) of \(etcd.decisive[key] ?? []): \(rescue.report)")
     }
   }
 
