@@ -66,7 +66,9 @@ extension SimulatedCluster {
       guard Int(known.id.rawValue) <= members.count, let other = member(known.id).replica else {
         return "\(known.id) does not run"
       }
-      if other.hasWaitingEntries, excusingSlowEngines { continue }
+      // Between two flushes of its engine, nothing waits for a moment.
+      let isThrottled = member(known.id).throttledAt.map { now < $0 + .seconds(1) } ?? false
+      if isThrottled, excusingSlowEngines { continue }
       if other.appliedIndex.rawValue + 50 + scenario.entriesInFlight < replica.appliedIndex.rawValue
       {
         return "\(known.id) is at \(other.appliedIndex) of \(replica.appliedIndex)"

@@ -390,6 +390,7 @@ final class SimulatedCluster {
     let hasCommitted = wasLeader && replica.role == .leader && replica.commitIndex > commit
     if hasCommitted, !knewChange { checkCommitIsDurable(at: replica, of: cluster) }
     if !hadWaitingEntries, replica.hasWaitingEntries { mark(.slowEngine) }
+    if hadWaitingEntries || replica.hasWaitingEntries { member.throttledAt = now }
     if knewChange, cluster.raftConfiguration.voters != replica.cluster.raftConfiguration.voters {
       member.appliedChange = (member.instance, after: applied)
     }

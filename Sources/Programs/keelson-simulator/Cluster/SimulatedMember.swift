@@ -77,6 +77,8 @@ final class SimulatedMember {
   var appliedChange: (instance: MemberInstance, after: LogIndex)?
   /// Whether a crash would bring back a membership change that the log has replaced only in memory.
   var hasDroppedChangeOnDisk = false
+  /// When committed entries last waited for its engine.
+  var throttledAt: MonotonicTime?
   var ticks = 0
   /// The revision up to which the store has been compared with the other members' stores.
   var compared = Revision(1)
