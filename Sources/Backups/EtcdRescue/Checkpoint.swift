@@ -20,8 +20,8 @@ struct Checkpoint {
 
   /// The revisions whose versions may be lost: no tree has shown them, and the log does not have them.
   let lost: RangeSet<Int64>
-  /// The last revision that no tree has shown; zero if there is none.
-  private let lastUnshown: Int64
+  /// The revisions that no tree has shown.
+  let unshown: RangeSet<Int64>
   /// Up to here, a compaction has erased the traces of deletions. Later ones are only lost.
   let horizon: Int64
 
@@ -48,7 +48,7 @@ struct Checkpoint {
       unshown.subtract(tree.shown)
       unseen.subtract(tree.shown.subtracting(RangeSet(0..<min(tree.compacted, .max - 1) + 1)))
     }
-    lastUnshown = unshown.last ?? 0
+    self.unshown = unshown
 
     let inLog = logged.map { RangeSet($0 + 1..<Int64.max) } ?? RangeSet()
     lost = unshown.subtracting(inLog)
@@ -108,7 +108,7 @@ struct Checkpoint {
 
   /// Whether the trees alone say what has become of a key after its record, or after a later revision.
   func decides(_ verdict: Verdict, after revision: Int64 = 0) -> Bool {
-    lastUnshown <= max(verdict.revision, revision) && !verdict.needsLog
+    unshown.last ?? 0 <= max(verdict.revision, revision) && !verdict.needsLog
   }
 
   /// Prefers a form that can be decoded, and then the one that most members have.

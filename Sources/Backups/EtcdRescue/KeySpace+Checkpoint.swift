@@ -23,8 +23,12 @@ extension KeySpace {
         continue
       }
 
+      // A lost write before the horizon has replaced no record, but it may have created the key.
+      let mayBeCreated =
+        verdict.version == nil && lost.last ?? 0 > max(verdict.revision, logged.after)
       var state =
-        combine(logged, verdict, at: key, checkpoint) ?? adopted(verdict, isSettled: isSettled)
+        combine(logged, verdict, at: key, checkpoint)
+        ?? adopted(verdict, isSettled: isSettled && !mayBeCreated)
       // A later request has replaced what the log knew, and no lost revision would report a wrong guess.
       if checkpoint.mayLack(after: verdict, through: whole), !isKnown(logged) {
         state.doubt = state.doubt ?? .uncertainWrite
@@ -128,8 +132,8 @@ extension KeySpace {
 
     // The request has failed, or the key was written again in a hole.
     let isAlive = verdict.version != nil && verdict.doubt != .outdated
-    let mayBeRecreated =
-      isCurrent && logged.after == 0 && checkpoint.lost.last ?? 0 > verdict.revision
+    let isCreation = logged.after == 0 || logged.creation != nil
+    let mayBeRecreated = isCurrent && isCreation && checkpoint.lost.last ?? 0 > verdict.revision
     if isNewer, isAlive, !mayBeRecreated { return nil }
     guard isCurrent else {
       if isDecided || isNewer && logged.after > 0 { return nil }
@@ -148,6 +152,8 @@ extension KeySpace {
     // A lease may have taken that version before the request, and its deletion may be in a damaged page.
     let mayHaveExpired = verdict.version.map { isRevoked($0.lease) } ?? false
     guard wasExpected, !mayHaveExpired, logged.dependsOnItself else { return state }
+    // Its record is in a damaged page, and so is later than any that a compaction has erased.
+    state.after = max(state.after, (checkpoint.unshown.ranges.first?.lowerBound ?? 1) - 1)
     state.isAssumed = false
     state.doubt = nil
     return state

@@ -24,6 +24,8 @@ struct KeySpace {
     var isAssumed = false
     /// Whether no earlier version is above `after`, if that request has succeeded.
     var isGuarded = false
+    /// Whether a lease has taken an earlier version, which may be above `after`.
+    var hasExpired = false
     /// Whether nothing but that comparison could make it fail.
     var dependsOnItself = false
     /// The last attempt to create it, unless a client has tried to delete it since.
@@ -130,6 +132,7 @@ struct KeySpace {
       let doubt: RescueDoubt? = former.isAssumed ? .uncertainWrite : nil
       var state = State(
         doubt: doubt, after: former.after, epoch: epoch, isAssumed: !isKnown(former))
+      state.hasExpired = true
       state.replaced = former.replaced
       set(state, at: key)
     }
@@ -169,18 +172,19 @@ struct KeySpace {
 
     let before = revisions.lowerBound
     advance(least: writes ? 1 : 0, most: mayWrite ? 1 : 0)
-    func floor(_ key: Bytes) -> Int64 {
-      max(effects.compared[key] ?? 0, keys[key]?.after ?? 0, effects.isCertain ? before : 0)
-    }
-    // A creation learns nothing about a version that a lease has taken with it.
-    func isGuarded(_ key: Bytes) -> Bool {
-      effects.compared[key].map { $0 > 0 || keys[key]?.isGuarded ?? true } ?? false
-    }
-    func dependsOnItself(_ key: Bytes) -> Bool {
-      isAccepted && transaction.comparisons.count == 1 && effects.compared[key] != nil
-    }
-    func replaced(_ key: Bytes) -> Int64 {
-      max(keys[key]?.replaced ?? 0, dependsOnItself(key) ? effects.compared[key] ?? 0 : 0)
+    func written(_ key: Bytes) -> State {
+      let former = keys[key]
+      let compared = effects.compared[key]
+      let floor = max(compared ?? 0, former?.after ?? 0, effects.isCertain ? before : 0)
+      let namesVersion = compared ?? 0 > 0
+
+      var state = State(after: floor, epoch: epoch, isAssumed: !effects.isCertain)
+      state.hasExpired = former?.hasExpired == true && !(namesVersion && effects.isCertain)
+      state.isGuarded =
+        compared != nil && !state.hasExpired && (namesVersion || former?.isGuarded != false)
+      state.dependsOnItself = isAccepted && transaction.comparisons.count == 1 && compared != nil
+      state.replaced = max(former?.replaced ?? 0, state.dependsOnItself ? compared ?? 0 : 0)
+      return state
     }
 
     for key in effects.skipped {
@@ -193,24 +197,18 @@ struct KeySpace {
       set(state, at: key)
     }
     for key in doomed {
-      var state = State(after: floor(key), epoch: epoch, isAssumed: !effects.isCertain)
+      var state = written(key)
       // Otherwise the version that may still exist is in a lost revision, which is reported.
       let isOtherKnown =
         keys[key]?.version.map { $0.modified != effects.compared[key] } ?? (keys[key]?.doubt != nil)
       state.doubt = !effects.isCertain && (hasAllKeys || isOtherKnown) ? .uncertainWrite : nil
-      state.isGuarded = isGuarded(key)
-      state.dependsOnItself = dependsOnItself(key)
-      state.replaced = replaced(key)
       set(state, at: key)
     }
     for (put, number) in effects.puts {
-      var state = State(after: floor(put.key), epoch: epoch, isAssumed: !effects.isCertain)
+      var state = written(put.key)
       state.version = version(
         after: put, at: .entry(position: UInt32(position), put: UInt32(number)))
       state.doubt = effects.isCertain ? nil : .uncertainWrite
-      state.isGuarded = isGuarded(put.key)
-      state.dependsOnItself = dependsOnItself(put.key)
-      state.replaced = replaced(put.key)
       state.creation = keys[put.key].flatMap { $0.epoch == epoch ? $0.creation : nil }
       set(state, at: put.key)
       date(state, at: put.key)

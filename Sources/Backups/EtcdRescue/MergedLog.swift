@@ -130,11 +130,10 @@ extension StoreCommand {
       return record.version == nil && record.former?.lease == lease
     }
     guard let transaction else { return false }
-    let isLate = transaction.comparisons.contains {
-      $0.keys.key == key && $0.expectedRevision ?? .max < record.former?.revision ?? 0
-    }
+    let expected = transaction.comparisons.filter { $0.keys.key == key }.compactMap(
+      \.expectedRevision)
 
-    return !isLate
+    return expected.allSatisfy { record.former?.revision ?? 0 <= $0 && $0 < record.revision }
       && transaction.steps.contains { step in
         switch step {
         case .put(let put): put.key == key && .init(put.value) == record.version?.value

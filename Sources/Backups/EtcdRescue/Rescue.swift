@@ -135,7 +135,7 @@ package final class Rescue {
     let hasEnd = members.contains(where: \.log.hasItsEnd) && log.isContinuous(after: index)
     try replay.run(through: index)
     // The page with the index can be stale too. The later requests would then be judged a second time.
-    if let later = try log.indexOfLastRecord(in: stored, after: index) {
+    if tree.member != nil, let later = try log.indexOfLastRecord(in: stored, after: index) {
       report.damage.append("the database has writes after its index, so a page of it is stale")
       index = later
       try replay.run(through: index)
