@@ -33,7 +33,8 @@ struct ArchiveOptions: ParsableArguments {
     "--backup-target is needed, or the variable KEELSON_BACKUP_TARGET"
 
   private static let localHint =
-    "\nThe local archive of a stopped member is file:///DATA-DIR/\(LocalArchive.directoryName)."
+    "\nA stopped member has its local archive in its data directory, such as"
+    + " file:///var/lib/keelson/\(LocalArchive.directoryName)."
 
   /// The target in a variable or in the member's settings.
   static var configuredTarget: String? { target(in: Session.environment) }
