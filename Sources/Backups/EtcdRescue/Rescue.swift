@@ -241,6 +241,7 @@ package final class Rescue {
     // Each page and entry is then read once.
     present.sort { $0.state.version?.order ?? (0, 0) < $1.state.version?.order ?? (0, 0) }
 
+    let folders = ResourceFolders(keys: replay.space.keys.keys)
     for (key, state) in present {
       guard let version = state.version else {
         report.doubtful.append(.init(key: key, doubt: .uncertainWrite, isIncluded: false))
@@ -249,7 +250,7 @@ package final class Rescue {
       let isVerified = version.isFromLog || state.isVerified
       let isGuess = state.isFromSnapshot && isLaterLost || !isVerified && stored.isUndated(version)
       var doubt = isGuess ? .mayBeDeleted : state.doubt
-      if !isVerified, let flaw = try flaw(in: version, at: key) {
+      if !isVerified, let flaw = try folders.isStray(key) ? .damaged : flaw(in: version, at: key) {
         doubt = flaw == .damaged ? flaw : doubt ?? flaw
         // The bits of the key may have flipped, so that another one is missing.
         if flaw == .damaged, state.doubt == nil {

@@ -15,10 +15,6 @@ package struct RescuedObject: Hashable, Sendable {
   private static let accessFolders = [
     "clusterrolebindings", "rolebindings", "secrets", "serviceaccounts",
   ].map { Bytes($0.utf8)[...] }
-  /// kube-apiserver's own records have other names than their keys.
-  private static let ownFolders = ["masterleases", "peerserverleases", "ranges"].map {
-    Bytes($0.utf8)[...]
-  }
 
   /// Returns nil for another key.
   package init?(key: Bytes) {
@@ -49,8 +45,7 @@ package struct RescuedObject: Hashable, Sendable {
   /// Whether a value can be what kube-apiserver has stored at its key. One that is not would fail
   /// every list of its resource. The values of other programs always can.
   static func isIntact(_ value: Bytes, at key: Bytes) -> Bool {
-    let differences = zip(key, root).count { $0 != $1 }
-    guard differences == 0 else { return differences > 1 || !value.starts(with: "k8s".utf8) }
+    guard key.starts(with: root) else { return true }
 
     let type = ResourceTable.kubernetes.type(ofKey: key)
     let stored = StoredValue(value)
@@ -65,7 +60,7 @@ package struct RescuedObject: Hashable, Sendable {
     guard let object = stored.object, object["apiVersion"] != nil || type != nil else {
       return true
     }
-    if parts(of: key).dropFirst().first.map(ownFolders.contains) == true { return true }
+    if ResourceFolders.own.contains(where: { key.starts(with: $0) }) { return true }
     let path = [object.string("metadata", "namespace"), object.string("metadata", "name")]
     let ending = Bytes(path.filter { !$0.isEmpty }.map { "/" + $0 }.joined().utf8)
     guard !ending.isEmpty, key.reversed().starts(with: ending.reversed()) else { return false }
