@@ -83,13 +83,14 @@ struct KeelsonSimulatorTests {
   /// - 20270204640: a disk was destroyed although a crash could still bring back the removal of another voter.
   /// - 20270219703: a voter was removed although too few of the others had started, which a server refuses.
   /// - 1799821487: the checks missed a slow engine, because they looked just when no entry waited for it.
+  /// - 1799823055: the operator waited for a leader before it moved a member, which the election needed.
   @Test(
     "finds no violation in the seeds that once found one", .release,
     arguments: [
       (32, 20), (18_944, 10), (2_212_900_249, 10), (2_212_319_368, 10), (2_223_010_104, 10),
       (13_543, 10), (20_270_270, 10), (20_270_290, 10), (20_270_105_985, 10),
       (20_270_108_198, 10), (20_270_109_640, 10), (20_270_204_640, 10), (20_270_219_703, 10),
-      (1_799_821_487, 10),
+      (1_799_821_487, 10), (1_799_823_055, 10),
     ] as [(UInt64, Int)])
   func found(seed: UInt64, seconds: Int) throws {
     try Self.simulate(seed: seed, seconds: seconds)

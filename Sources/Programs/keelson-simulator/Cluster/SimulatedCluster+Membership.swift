@@ -49,6 +49,13 @@ extension SimulatedCluster {
     if startSecondVoter() { return }
     let newest = members.filter { $0.replica?.role == .leader }
       .max { $0.replica?.term ?? .zero < $1.replica?.term ?? .zero }
+    // The next election may need the member at the address that the last leader has recorded.
+    if newest == nil, isHealing, let (id, address) = membership.move,
+      members.contains(where: { $0.replica?.cluster.member(id)?.peerURLs == [address] })
+    {
+      return finishMove(of: id, to: address)
+    }
+
     guard let leader = newest, leader.busyUntil <= now, let replica = leader.replica,
       replica.acceptsMembershipChange
     else { return }
@@ -212,6 +219,10 @@ extension SimulatedCluster {
       let request = propose(.memberPeerURLs(id, [address]), RequestID(rawValue: nextRequest))
       return step(leader, .requests([request], leader.time(now)))
     }
+    finishMove(of: id, to: address)
+  }
+
+  private func finishMove(of id: MemberID, to address: String) {
     membership.move = nil
     crash(member(id), losingPower: false, downMilliseconds: 1 + below(300))
     member(id).address = address
