@@ -128,7 +128,9 @@ package struct PastWrite: Sendable {
   private var isByStatusWriter: Bool {
     let entries = new?.list("metadata", "managedFields") ?? []
     let managers = entries.filter { $0["subresource"] == "status" }.map { $0.string("manager") }
-    return changedEntries.contains { managers.contains($0.string("manager")) }
+    // A log merges the later writes of a controller's status into a write.
+    let own = changedEntries.filter { changesOnlyStatus || $0["subresource"] != "status" }
+    return own.contains { managers.contains($0.string("manager")) }
   }
 
   /// A program counts as a person only if it is a person's tool. A deletion shows no tool, but Flux

@@ -259,6 +259,7 @@ class OneMember(Observed):
         self.check_silent_control_plane(node)
         self.check_helm(node)
         self.check_operator(node)
+        self.check_namespace(node)
 
         node.observe("--off")
         until(lambda: ":2399" not in must_run(*node.inside, "ss", "-Hltn"), "the port to close")
@@ -318,6 +319,17 @@ class OneMember(Observed):
         # An earlier write without an author is no part of a later command.
         node.client("bob").must("PATCH", path("services", "shop") + "/web?fieldManager=helm", {"metadata": {"labels": {"later": "yes"}}})
         node.control("kube", "undo", f"--revision={start}", "--author=bob", "--dry-run")
+
+    def check_namespace(self, node):
+        """Its controller writes a status after the person's deletion."""
+        admin, namespace = node.client(), f"{NAMESPACES}/team"
+        admin.create(NAMESPACES, named("team"))
+        revision = admin.create(path("configmaps", "team"), named("notes"))["metadata"]["resourceVersion"]
+        admin.must("DELETE", namespace)
+        until(lambda: admin.status(namespace) == 404, "the namespace to go", interval=0.3)
+
+        node.control("kube", "undo", f"--revision={revision}", "--yes")
+        self.assertEqual(admin.status(path("configmaps", "team") + "/notes"), 200)
 
     def check_operator(self, node):
         """The deletion of a person's object is no accident if a pod has made it."""
