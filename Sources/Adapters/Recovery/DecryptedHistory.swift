@@ -72,6 +72,10 @@ package struct DecryptedHistory: RecordHistory {
   package func revision(at moment: PastMoment) async throws -> Revision? {
     try await base.revision(at: moment)
   }
+
+  package func hasTime(of revision: Revision) async throws -> Bool {
+    try await base.hasTime(of: revision)
+  }
 }
 
 /// Selects the records of one read, for as long as there is memory for them.

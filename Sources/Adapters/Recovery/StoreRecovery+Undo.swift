@@ -131,8 +131,8 @@ extension StoreRecovery {
 
   private func revisionInStore(at moment: PastMoment) async throws -> Revision? {
     if let revision = try await history.revision(at: moment) { return revision }
-    // The store may be younger than the period.
-    guard case .time = moment else { return nil }
+    // The store may be younger than the period, unless it began as an etcd, whose writes have no times.
+    guard case .time = moment, try await history.hasTime(of: Revision(2)) else { return nil }
     return try await history.revision(at: .revision(Revision(1)))
   }
 

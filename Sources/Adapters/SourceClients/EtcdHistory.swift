@@ -156,8 +156,14 @@ package struct EtcdHistory: RecordHistory {
     } catch {
       if error.code == .compacted { return nil }
       guard error.code == .unimplemented else { throw error }
-      throw SourceFailure("--at: the server does not record times; use --revision")
+      throw SourceFailure(
+        "the server does not record times; use --revision, or --backup-target with its mirror's backups"
+      )
     }
+  }
+
+  package func hasTime(of revision: Revision) async throws -> Bool {
+    try await client.time(of: revision) != nil
   }
 
   private func time(of revision: Revision) async throws(KeelsonError) -> Duration? {

@@ -45,9 +45,14 @@ package protocol RecordHistory {
 
   /// Returns the revision of a moment, or nil if the history does not reach back that far.
   func revision(at moment: PastMoment) async throws -> Revision?
+
+  /// Returns whether it is known when a revision was written. etcd does not record that.
+  func hasTime(of revision: Revision) async throws -> Bool
 }
 
 extension RecordHistory {
+  package func hasTime(of revision: Revision) async throws -> Bool { false }
+
   package func replacedRecords(
     at keys: [Bytes], since revision: Revision, where isWanted: (StoredRecord) -> Bool
   ) async throws -> [StoredRecord] {

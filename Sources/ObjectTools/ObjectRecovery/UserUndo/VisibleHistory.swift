@@ -70,6 +70,7 @@ package struct VisibleHistory: RecordHistory {
   package func revision(at moment: PastMoment) async throws -> Revision? {
     if let revision = try await base.revision(at: moment) { return max(revision, first) }
     // The moment is compacted, but all that the user may see can still be there.
-    return first == .zero ? nil : try await base.revision(at: .revision(first))
+    guard first > .zero, try await base.hasTime(of: first) else { return nil }
+    return try await base.revision(at: .revision(first))
   }
 }

@@ -82,6 +82,8 @@ struct MemberHistory: RecordHistory {
 
   func revision(at moment: PastMoment) throws -> Revision? { try member.revision(at: moment) }
 
+  func hasTime(of revision: Revision) -> Bool { member.time(of: revision) != nil }
+
   private static func range(_ key: Bytes) -> KeyRange {
     key.last == slash ? .prefix(key) : KeyRange(key)
   }

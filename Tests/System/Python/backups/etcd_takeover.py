@@ -1,6 +1,7 @@
 """Keelson starts in etcd's place, on its data directory."""
 
 import collections
+import json
 import os
 import random
 import re
@@ -90,6 +91,23 @@ class Directories(TakeoverCase):
         self.assert_fenced(node)
         start_all([node], KEELSON)
         self.assertIn("next", node.revisions())
+
+    def test_an_undo_by_time_does_not_reach_the_writes_of_etcd(self) -> None:
+        def create(name: str) -> None:
+            metadata = {"name": name, "namespace": "shop", "uid": name}
+            node.put(f"/registry/configmaps/shop/{name}", json.dumps({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata}))
+
+        [node] = self.etcd(1)
+        namespace = {"name": "shop", "uid": "shop", "creationTimestamp": "2020-01-01T00:00:00Z"}
+        node.put("/registry/namespaces/shop", json.dumps({"apiVersion": "v1", "kind": "Namespace", "metadata": namespace}))
+        create("old")
+        node.process.stop()
+        start_all([node], KEELSON)
+        create("new")
+
+        result = run(KEELSONCTL, f"--endpoints={node.client}", "kube", "undo", "--since=1m", "--yes")
+        self.assertIn("does not reach back that far", result.stderr, result.stdout)
+        self.assertIn("/registry/configmaps/shop/old", node.revisions())
 
     def test_wrong_settings_leave_the_directory_to_etcd(self) -> None:
         [node] = self.etcd(1)
