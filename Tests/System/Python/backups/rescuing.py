@@ -149,8 +149,11 @@ class Damages(Rescuing):
             if self.random.random() < 0.15:
                 control = self.control(life, directory)
 
+            # If etcd has gone on from an earlier state, the snapshot is no older one of that history.
+            has_snapshot = self.random.random() < 0.2 and control != "silently wrong"
+
             with self.subTest(number=number, kinds=kinds, after_start=control):
-                report = self.rescue(directory, *[f"--snapshot={life.snapshot}"] * (self.random.random() < 0.2))
+                report = self.rescue(directory, *[f"--snapshot={life.snapshot}"] * has_snapshot)
                 outcome = self.judge(life, report, may_alter=kinds[0] in Damage.ALTERING) if report else "nothing"
                 if report and number % int(os.environ["STARTS"]) == 0:
                     content = hash(frozenset(values(read_snapshot(self.result)).items()))
