@@ -39,7 +39,9 @@ struct StatusCommand: AsyncParsableCommand {
       await identifyVolumes(of: &status) { APISource(client) }
     } else {
       let session = try await Session.ofObjects(global, toleratesOutage: true)
-      status = try await .ask(session.client, session.settings)
+      do { status = try await .ask(session.client, session.settings) } catch {
+        throw await unfinishedMove() ?? error
+      }
       await identifyVolumes(of: &status) {
         try await StoreSource.etcd(EncryptionOptions.parse([]).store(session.client))
       }
@@ -57,6 +59,19 @@ struct StatusCommand: AsyncParsableCommand {
     case .warning: throw CheckFailed()
     // Every failure of this command has the exit code 2, and the output has the reason already.
     case .error: throw Failure(.error, "")
+    }
+  }
+
+  /// During a move, kubeadm's member has no port for clients, but its probe says what it waits for.
+  private func unfinishedMove() async -> Failure? {
+    guard MemberSettings.kubeadm?.isInPod == false, !MemberSettings.variables.isEmpty else {
+      return nil
+    }
+    let node = KubeadmNode()
+    switch try? await node.condition(of: node.store.read()) {
+    case .waiting(let reason), .blocked(let reason):
+      return Failure(.error, "this node's member does not serve yet: \(reason)")
+    default: return nil
     }
   }
 

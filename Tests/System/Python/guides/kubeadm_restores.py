@@ -145,6 +145,7 @@ class Moves(NodeCase):
         # The checks need the Kubernetes API.
         self.run_on("m1", f"keelsonctl put keelson.dev/kubeadm-move {image}")
         self.assertIn("waiting for m2", self.run_on("m1", f"keelsonctl kubeadm move --image {image}"))
+        self.assertIn("does not serve yet: waiting for m2", self.run_on("m1", "keelsonctl status", code=2))
 
         # A waiting member takes another image, and remembers that of etcd.
         self.run_on("m1", f"keelsonctl kubeadm move --image {image}-1; grep 'etcd-image: .*3.5.1' {MANIFEST}")
