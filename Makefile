@@ -3,6 +3,7 @@
 SHELL := /bin/bash
 DATA ?= data
 CASES ?= 10000
+SCALE ?= 1
 RELEASE := .build-release
 QUICK := .build-quick
 CHECK := .build-check
@@ -57,7 +58,7 @@ help:
 	@echo "make test             lint, and test every feature; FILTER selects some tests"
 	@echo "make test-release     test the release programs: a real node, packages, a browser, soaks, instruction counts"
 	@echo "make test-published   run both kinds of tests on the files that \`make release\` has written"
-	@echo "make test-long        run the tests as long campaigns, with a fresh seed or SEED; FILTER selects some"
+	@echo "make test-long        run the tests as long campaigns, with a fresh seed or SEED; FILTER selects some, SCALE multiplies the seeds"
 	@echo "make test-threads     run the tests of members and clusters under ThreadSanitizer"
 	@echo "make differential     compare CASES ($(CASES)) generated objects with a kube-apiserver, with a fresh seed or SEED"
 	@echo "make lint             check the formatting of Swift, and lint and type check Python"
@@ -142,8 +143,8 @@ test-published: all-test-build
 
 test-long: trial
 	@seed=$(or $(SEED),$$(date +%s)); \
-	  $(WITH_RELEASE) $(WITH_TRIAL) KEELSON_TEST_SEED=$$seed KEELSON_TEST_LONG=1 KEELSON_PREVIOUS=$(abspath $(PREVIOUS)) $(RUN_TESTS) "$$FILTER"; status=$$?; \
-	  echo "replay with: make test-long SEED=$$seed$${FILTER:+ FILTER='$$FILTER'}"; exit $$status
+	  $(WITH_RELEASE) $(WITH_TRIAL) KEELSON_TEST_SEED=$$seed KEELSON_TEST_LONG=$(SCALE) KEELSON_PREVIOUS=$(abspath $(PREVIOUS)) $(RUN_TESTS) "$$FILTER"; status=$$?; \
+	  echo "replay with: make test-long SEED=$$seed SCALE=$(SCALE)$${FILTER:+ FILTER='$$FILTER'}"; exit $$status
 
 test-threads:
 	@scripts/build/install-host-packages --tests

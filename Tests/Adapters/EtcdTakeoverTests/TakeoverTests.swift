@@ -26,7 +26,7 @@ struct TakeoverTests {
 
   @Test("no order of starts, kills and power losses loses a write", arguments: [1, 2, 3, 5])
   func simulation(voters: Int) {
-    for seed in TestSettings.seeds(100, long: 20_000) {
+    for seed in TestSettings.seeds(100, long: 1_000) {
       #expect(throws: Never.self, "\(TestSettings.replay(seed: seed, filter: "TakeoverTests"))") {
         try SimulatedTakeover(voters: voters, seed: seed).run()
       }

@@ -76,7 +76,7 @@ struct PartialInputModelTests {
     }
   }
 
-  @Test("in random repositories", arguments: TestSettings.seeds(40, long: 2_000))
+  @Test("in random repositories", arguments: TestSettings.seeds(40, long: 60))
   func sameVerdict(seed: UInt64) async throws {
     let layout = Layout(seed: seed)
     // kustomize would refuse some of the duplicates, and that hides all else.

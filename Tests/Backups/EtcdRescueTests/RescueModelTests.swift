@@ -67,7 +67,7 @@ struct RescueModelTests {
     return found
   }
 
-  @Test("undamaged files give the whole state", arguments: TestSettings.seeds(30, long: 2_000))
+  @Test("undamaged files give the whole state", arguments: TestSettings.seeds(30, long: 200))
   func undamaged(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)
     let scene = try Scene(using: &random)
@@ -79,7 +79,7 @@ struct RescueModelTests {
 
   @Test(
     "a damaged database costs nothing that the log has before its first hole",
-    arguments: TestSettings.seeds(60, long: 5_000))
+    arguments: TestSettings.seeds(60, long: 500))
   func beginning(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)
     var scene = try Scene(using: &random, isYoung: true)
@@ -104,7 +104,7 @@ struct RescueModelTests {
   }
 
   @Test(
-    "a stale last page hides no write of the log", arguments: TestSettings.seeds(60, long: 5_000))
+    "a stale last page hides no write of the log", arguments: TestSettings.seeds(60, long: 500))
   func staleEnd(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)
     var etcd = ModelEtcd()
@@ -132,7 +132,7 @@ struct RescueModelTests {
     }
   }
 
-  @Test("a stale index applies no request twice", arguments: TestSettings.seeds(30, long: 2_000))
+  @Test("a stale index applies no request twice", arguments: TestSettings.seeds(30, long: 200))
   func staleIndex(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)
     let etcd = try Scene(using: &random).etcd
@@ -166,7 +166,7 @@ struct RescueModelTests {
 
   @Test(
     "each key that is missing, stale or revived is named, or was written in a revision that is called lost",
-    arguments: TestSettings.seeds(200, long: 20_000))
+    arguments: TestSettings.seeds(200, long: 2_000))
   func damaged(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)
     var scene = try Scene(using: &random, isYoung: Int.random(in: 0..<4, using: &random) == 0)

@@ -19,7 +19,7 @@ struct FuzzRun {
   /// - Parameter cost: how many times slower this parser is than most; it gets that many times fewer inputs.
   init(corpus: [Bytes], cost: Int = 1) {
     mutator = Mutator(seed: Self.seed, corpus: corpus)
-    inputs = corpus.count + 1 + TestSettings.size(2_000, long: 100_000) / cost
+    inputs = corpus.count + 1 + TestSettings.size(2_000, long: 20_000) / cost
   }
 
   /// Runs all inputs, and records each input's number before the parser gets it.

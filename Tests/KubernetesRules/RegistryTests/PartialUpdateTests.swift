@@ -36,7 +36,7 @@ struct PartialUpdateTests {
     return found
   }
 
-  @Test("for random changes of every kind", arguments: TestSettings.seeds(1, long: 100))
+  @Test("for random changes of every kind", arguments: TestSettings.seeds(1, long: 10))
   func everyKind(seed: UInt64) throws {
     var (random, maker) = (SplitMix64(seed: seed), ObjectMaker(state: seed))
     let empty = ObjectServer()

@@ -204,7 +204,7 @@ struct WriteMachineTests {
 
   @Test(
     "gives equal results with all drivers, through conflicts, webhooks, quotas and lost responses",
-    arguments: TestSettings.seeds(1, long: 50))
+    arguments: TestSettings.seeds(1, long: 10))
   func drivers(seed: UInt64) async throws {
     let replay = Comment(rawValue: TestSettings.replay(seed: seed, filter: "WriteMachineTests"))
     var random = SplitMix64(seed: seed)

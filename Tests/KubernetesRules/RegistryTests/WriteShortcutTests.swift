@@ -93,7 +93,7 @@ struct WriteShortcutTests {
 
   @Test(
     "an unchanged apply gets the response of the full plan",
-    arguments: TestSettings.seeds(3, long: 100))
+    arguments: TestSettings.seeds(3, long: 20))
   func applies(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)
     var pair = Pair()
@@ -142,7 +142,7 @@ struct WriteShortcutTests {
   }
 
   @Test(
-    "admission resumes to the result of a whole plan", arguments: TestSettings.seeds(3, long: 100))
+    "admission resumes to the result of a whole plan", arguments: TestSettings.seeds(3, long: 20))
   func admission(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)
     let patches: [ByteString] = [
@@ -194,7 +194,7 @@ struct WriteShortcutTests {
 
   @Test(
     "the JSON that a webhook patches has the object's members, and nulls",
-    arguments: TestSettings.seeds(3, long: 100))
+    arguments: TestSettings.seeds(3, long: 20))
   func seen(seed: UInt64) throws {
     func withoutNulls(_ value: Value) -> Value {
       if let elements = value.elements { return .array(elements.map(withoutNulls)) }
@@ -215,7 +215,7 @@ struct WriteShortcutTests {
   }
 
   @Test(
-    "an object has the same JSON with cached fields", arguments: TestSettings.seeds(3, long: 100))
+    "an object has the same JSON with cached fields", arguments: TestSettings.seeds(3, long: 20))
   func cachedFields(seed: UInt64) throws {
     var maker = ObjectMaker(state: seed)
     // All kinds share one cache, so that a field must not be taken for that of another type.
@@ -292,7 +292,7 @@ struct WriteShortcutTests {
 
   @Test(
     "CEL rules that a value has passed are skipped without a change of the result",
-    arguments: TestSettings.seeds(3, long: 100))
+    arguments: TestSettings.seeds(3, long: 20))
   func passedRules(seed: UInt64) throws {
     func rules(_ texts: ByteString...) -> ByteString {
       "x-kubernetes-validations: [" + texts.map { "{rule: '\($0)'}" }.joined(separator: ", ") + "]"

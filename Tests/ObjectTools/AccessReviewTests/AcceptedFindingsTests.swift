@@ -51,7 +51,7 @@ struct AcceptedFindingsTests {
 
   @Test(
     "never hides a binding that is a path by itself, and keeps passing if only others gain",
-    arguments: TestSettings.seeds(12, long: 300))
+    arguments: TestSettings.seeds(12, long: 60))
   func randomBindings(seed: UInt64) async throws {
     var random = SplitMix64(seed: seed)
     let risky: [ByteString] = [

@@ -228,7 +228,7 @@ struct HarmModelTests {
 
   @Test("no command causes a harm that it was not allowed, or refuses one that it was")
   func model() async throws {
-    let seeds = TestSettings.seeds(12, long: 400)
+    let seeds = TestSettings.seeds(12, long: 80)
     var refusals: Set<ByteString> = []
     var successes = 0
     for seed in seeds {

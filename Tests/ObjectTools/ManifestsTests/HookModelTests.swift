@@ -207,7 +207,7 @@ private struct HookWorld {
 struct HookModelTests {
   @Test(
     "keep their order, and a success means that all have succeeded",
-    arguments: TestSettings.seeds(3, long: 100))
+    arguments: TestSettings.seeds(3, long: 15))
   func model(seed: UInt64) async throws {
     var world = HookWorld(seed: seed)
     for _ in 0..<600 {

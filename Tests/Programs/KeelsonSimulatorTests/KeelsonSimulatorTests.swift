@@ -33,7 +33,7 @@ struct KeelsonSimulatorTests {
   @Test("finds no violation in consecutive seeds")
   func seeds() throws {
     var total = Report()
-    let seeds = TestSettings.seeds(8, long: 300)
+    let seeds = TestSettings.seeds(8, long: 40)
     for seed in seeds {
       // An invariant ends the process, so the command has to be printed beforehand.
       if TestSettings.seed != nil {

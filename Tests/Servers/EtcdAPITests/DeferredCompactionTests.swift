@@ -93,7 +93,7 @@ struct DeferredCompactionTests {
 
   @Test(
     "clients of etcd see every compaction, and only those of operators erase",
-    arguments: TestSettings.seeds(3, long: 100))
+    arguments: TestSettings.seeds(3, long: 20))
   func model(seed: UInt64) async throws {
     let note = Comment(rawValue: TestSettings.replay(seed: seed, filter: "DeferredCompactionTests"))
     let server = try await AuthServer()

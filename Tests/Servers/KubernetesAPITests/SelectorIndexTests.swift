@@ -181,7 +181,7 @@ struct SelectorIndexTests {
     let replay = random.replay("SelectorIndexTests/model")
     let server = try await TestServer()
     var pods = try await Self.fill(server, &random)
-    for round in 0..<TestSettings.size(15, long: 200) {
+    for round in 0..<TestSettings.size(15, long: 45) {
       let (path, selects) = Self.randomList(&random)
       let expected = pods.filter(selects).keys.sorted()
       let whole = try Page(await server.sendRequest("GET", path))

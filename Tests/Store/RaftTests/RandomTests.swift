@@ -7,9 +7,9 @@ import Testing
 @Suite("Random clusters")
 struct RandomTests {
   #if DEBUG
-    private static let seeds = TestSettings.seeds(20, long: 1_000)
+    private static let seeds = TestSettings.seeds(20, long: 500)
   #else
-    private static let seeds = TestSettings.seeds(60, long: 1_000)
+    private static let seeds = TestSettings.seeds(60, long: 500)
   #endif
 
   @Test("keep every invariant under faults, and make progress when the faults end")

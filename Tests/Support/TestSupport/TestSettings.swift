@@ -9,6 +9,15 @@ public enum TestSettings {
   /// Whether `KEELSON_TEST_LONG` asks for the long campaigns of `make test-long`.
   public static let isLong = variable("KEELSON_TEST_LONG") != nil
 
+  /// The value of `KEELSON_TEST_LONG`, which multiplies the number of seeds in a long run.
+  public static let scale: Int =
+    variable("KEELSON_TEST_LONG").map { text in
+      guard let scale = Int(text), scale > 0 else {
+        fatalError("KEELSON_TEST_LONG=\(text) is not a positive number")
+      }
+      return scale
+    } ?? 1
+
   /// Why a long campaign is skipped.
   public static let longReason = "a long campaign: run `make test-long`"
 
@@ -23,7 +32,7 @@ public enum TestSettings {
 
   /// Consecutive seeds from `KEELSON_TEST_SEED` on, or else from `first`.
   public static func seeds(_ quick: Int, long: Int, first: UInt64 = 1) -> [UInt64] {
-    (0..<size(quick, long: long)).map { (seed ?? first) &+ UInt64($0) }
+    (0..<size(quick, long: long * scale)).map { (seed ?? first) &+ UInt64($0) }
   }
 
   /// The command that runs the tests matching `filter` again, starting at `seed`.

@@ -10,7 +10,7 @@ import Testing
 struct AccessReviewTests {
   @Test(
     "who-can lists exactly the subjects whose requests succeed", .release,
-    arguments: TestSettings.seeds(1, long: 5))
+    arguments: TestSettings.seeds(1, long: 1))
   func whoCan(seed: UInt64) async throws {
     try await runPythonTests(
       "review/who_can",
@@ -20,7 +20,7 @@ struct AccessReviewTests {
 
   @Test(
     "check-access reports exactly the subjects that real requests make cluster-admin", .release,
-    arguments: TestSettings.seeds(1, long: 5))
+    arguments: TestSettings.seeds(1, long: 1))
   func closure(seed: UInt64) async throws {
     try await runPythonTests(
       "review/closure",
@@ -41,7 +41,7 @@ struct AccessReviewTests {
     ])
   func furtherScripts(_ name: String) async throws { try await runPythonTests("review/" + name) }
 
-  @Test("every shown author is right", .release, arguments: TestSettings.seeds(1, long: 5))
+  @Test("every shown author is right", .release, arguments: TestSettings.seeds(1, long: 1))
   func authors(seed: UInt64) async throws {
     try await runPythonTests(
       "review/authors",
@@ -76,7 +76,7 @@ struct AccessReviewTests {
   @Test(
     "a kube-apiserver's authorizers decide the same", .release,
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)),
-    arguments: TestSettings.seeds(1, long: 3))
+    arguments: TestSettings.seeds(1, long: 1))
   func sameAuthorizers(seed: UInt64) async throws {
     try await runPythonTests(
       "review/authorizers", environment: ["COMPARE": "1", "SEED": "\(seed)"],

@@ -37,7 +37,7 @@ struct BackupReportTests {
 
   @Test(
     "recover what a model of the history selects", .release,
-    arguments: TestSettings.seeds(1, long: 10))
+    arguments: TestSettings.seeds(1, long: 2))
   func recoveries(seed: UInt64) async throws {
     try await runPythonTests(
       "backups/recovery_model",

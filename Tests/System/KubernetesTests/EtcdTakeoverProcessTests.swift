@@ -20,7 +20,7 @@ struct EtcdTakeoverProcessTests {
   @Test("kills at seeded moments lose no acknowledged write", .release, arguments: [1, 3])
   func kills(voters: Int) async throws {
     // Each run of the script has a time limit.
-    for seed in TestSettings.seeds(1, long: 20) {
+    for seed in TestSettings.seeds(1, long: 3) {
       try await runPythonTests(
         "backups/etcd_takeover", ["Kills"],
         environment: [

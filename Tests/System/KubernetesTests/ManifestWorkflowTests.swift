@@ -31,14 +31,14 @@ struct ManifestWorkflowTests {
 
   @Test(
     "validate finds a mistake however its file is named", .release,
-    arguments: TestSettings.seeds(1, long: 3))
+    arguments: TestSettings.seeds(1, long: 1))
   func repositoriesModel(seed: UInt64) async throws {
     try await runSeeded("repositories_model", seed: seed)
   }
 
   @Test(
     "validate agrees with flux build and a dry run at kube-apiserver", .release,
-    arguments: TestSettings.seeds(1, long: 3))
+    arguments: TestSettings.seeds(1, long: 1))
   func fluxOracle(seed: UInt64) async throws { try await runSeeded("flux_oracle", seed: seed) }
 
   @Test("members follow a folder")
@@ -52,7 +52,7 @@ struct ManifestWorkflowTests {
 
   @Test(
     "kube-controller-manager deletes what a plan predicts, and nothing that is kept", .release,
-    arguments: TestSettings.seeds(1, long: 3))
+    arguments: TestSettings.seeds(1, long: 1))
   func controllers(seed: UInt64) async throws { try await runSeeded("controllers", seed: seed) }
 
   @Test("an apply is planned for its result, and waits for it", .release)
@@ -62,7 +62,7 @@ struct ManifestWorkflowTests {
   func releases() async throws { try await runPythonTests("manifests/releases") }
 
   @Test(
-    "hooks, outcomes and CRDs follow a model", .release, arguments: TestSettings.seeds(1, long: 3))
+    "hooks, outcomes and CRDs follow a model", .release, arguments: TestSettings.seeds(1, long: 1))
   func releasesModel(seed: UInt64) async throws {
     try await runSeeded("releases_model", seed: seed)
   }
@@ -96,17 +96,17 @@ struct ManifestWorkflowTests {
 
   @Test(
     "the rules for single objects hold beside webhooks, quotas and other writers", .release,
-    arguments: TestSettings.seeds(1, long: 3))
+    arguments: TestSettings.seeds(1, long: 1))
   func rules(seed: UInt64) async throws { try await runSeeded("rules_model", seed: seed) }
 
   @Test(
     "every object passes RBAC, admission and audit", .release,
-    arguments: TestSettings.seeds(1, long: 3))
+    arguments: TestSettings.seeds(1, long: 1))
   func access(seed: UInt64) async throws { try await runSeeded("access", seed: seed) }
 
   @Test(
     "applies are all or nothing beside other writers and killed leaders", .release,
-    arguments: TestSettings.seeds(1, long: 3))
+    arguments: TestSettings.seeds(1, long: 1))
   func model(seed: UInt64) async throws { try await runSeeded("model", ["Model"], seed: seed) }
 
   @Test("a restore to a time has no part of an apply", .release)

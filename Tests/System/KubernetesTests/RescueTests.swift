@@ -14,7 +14,7 @@ struct RescueTests {
   @Test(
     "reports each object that random damage has cost, and three members make up for it", .release,
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)),
-    arguments: ["Damages", "ThreeMembers"], TestSettings.seeds(1, long: 10))
+    arguments: ["Damages", "ThreeMembers"], TestSettings.seeds(1, long: 2))
   func damage(_ name: String, seed: UInt64) async throws {
     let environment = [
       "SEED": "\(seed)", "DAMAGES": name == "Damages" ? "100" : "20", "STARTS": "25",

@@ -28,7 +28,7 @@ struct SharingTests {
 
   @Test(
     "an informer follows grants and revocations, and gets no hidden byte", .release,
-    arguments: TestSettings.seeds(1, long: 10))
+    arguments: TestSettings.seeds(1, long: 2))
   func informer(seed: UInt64) async throws {
     try await runPythonTests(
       "sharing/informer",
@@ -38,7 +38,7 @@ struct SharingTests {
 
   @Test(
     "whatever one team does, it harms no other team and borrows no right", .release,
-    arguments: TestSettings.seeds(1, long: 5),
+    arguments: TestSettings.seeds(1, long: 1),
     TestSettings.size(["adaptive"], long: ["adaptive", "fixed_retention"]))
   func isolation(seed: UInt64, compaction: String) async throws {
     try await runPythonTests(

@@ -17,7 +17,7 @@ struct UndoCommandTests {
 
   @Test(
     "writes for a team what its requests could, and shows nothing that it may not read",
-    arguments: TestSettings.seeds(1, long: 5))
+    arguments: TestSettings.seeds(1, long: 1))
   func teamModel(seed: UInt64) async throws {
     let environment = ["SEED": "\(seed)", "ROUNDS": TestSettings.isLong ? "40" : "5"]
     try await runPythonTests("review/team_undo", ["Model"], environment: environment)
@@ -42,7 +42,7 @@ struct UndoCommandTests {
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)),
     arguments: TestSettings.seeds(1, long: 1))
   func moments(seed: UInt64) async throws {
-    let environment = ["SEED": "\(seed)", "MOMENTS": TestSettings.isLong ? "40" : "3"]
+    let environment = ["SEED": "\(seed)", "MOMENTS": TestSettings.isLong ? "10" : "3"]
     try await runPythonTests("accidents/live_undo", ["Moments"], environment: environment)
   }
 }

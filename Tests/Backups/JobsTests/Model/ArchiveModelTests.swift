@@ -12,8 +12,9 @@ struct ArchiveModelTests {
 
   @Test("reports only what restores, and raises an alert for every loss")
   func faults() {
-    // A copied disk replays all writes of its store, so the year has a new store for each month.
-    let (runs, days) = (TestSettings.size(1, long: 12), Int64(TestSettings.size(3, long: 31)))
+    // A copied disk replays all writes of its store, so each month has a new store.
+    let runs = TestSettings.size(1, long: 2 * TestSettings.scale)
+    let days = Int64(TestSettings.size(3, long: 31))
     #expect(throws: Never.self, "\(random.replay("ArchiveModelTests/faults"))") {
       for run in 0..<runs {
         let simulation = try ArchiveSimulation(seed: random.seed &+ UInt64(run))

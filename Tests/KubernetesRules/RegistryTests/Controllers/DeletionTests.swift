@@ -20,7 +20,7 @@ struct DeletionTests {
 
   @Test("under backlog, leader changes and CRD changes, exactly the garbage is deleted")
   func model() throws {
-    for seed in TestSettings.seeds(6, long: 2_000) {
+    for seed in TestSettings.seeds(6, long: 200) {
       var model = try DeletionModel(seed: seed)
       try model.run(actions: 120)
       let replay = TestSettings.replay(seed: seed, filter: "DeletionTests/model")

@@ -41,7 +41,7 @@ struct ForecastTests {
   func model() throws {
     let start = try ForecastModel.start()
     var counts: [ByteString: Int] = [:]
-    for seed in TestSettings.seeds(40, long: 3_000) {
+    for seed in TestSettings.seeds(40, long: 600) {
       var model = ForecastModel(from: start, seed: seed)
       try model.run()
       let replay = TestSettings.replay(seed: seed, filter: "ForecastTests/model")

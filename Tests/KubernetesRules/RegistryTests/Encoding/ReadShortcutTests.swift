@@ -243,7 +243,7 @@ struct ReadShortcutTests {
 
   @Test(
     "give the same for custom resources, however they were written",
-    arguments: TestSettings.seeds(2, long: 50))
+    arguments: TestSettings.seeds(2, long: 10))
   func custom(seed: UInt64) throws {
     let types = try Self.gadgetTypes()
     var maker = ObjectMaker(state: seed)
@@ -267,7 +267,7 @@ struct ReadShortcutTests {
     }
   }
 
-  @Test("give the same for every built-in kind", arguments: TestSettings.seeds(1, long: 50))
+  @Test("give the same for every built-in kind", arguments: TestSettings.seeds(1, long: 10))
   func builtIn(seed: UInt64) throws {
     var maker = ObjectMaker(state: seed)
     var writer = Writer(random: SplitMix64(seed: seed), rarity: 10)

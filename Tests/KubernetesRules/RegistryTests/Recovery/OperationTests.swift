@@ -76,7 +76,7 @@ struct OperationTests {
 
   @Test(
     "are the commands of concurrent users, and an ID selects exactly its own",
-    arguments: TestSettings.seeds(20, long: 2_000))
+    arguments: TestSettings.seeds(20, long: 400))
   func commands(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)
     let authors = [

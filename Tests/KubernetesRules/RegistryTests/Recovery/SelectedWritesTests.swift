@@ -202,7 +202,7 @@ struct SelectedWritesTests {
   @Test("gives the plan that all writes would give")
   func model() async throws {
     let initial = store.cluster
-    for seed in TestSettings.seeds(12, long: 500) {
+    for seed in TestSettings.seeds(12, long: 60) {
       store.cluster = initial
       var random = SplitMix64(seed: seed)
       var objects: [Value] = []

@@ -37,7 +37,7 @@ struct UndoTests {
   func model() async throws {
     let start = try ForecastModel.start().cluster
     var counts: [ByteString: Int] = [:]
-    let seeds = TestSettings.seeds(120, long: 3_000)
+    let seeds = TestSettings.seeds(120, long: 400)
     for seed in seeds {
       var model = UndoModel(from: start, seed: seed)
       try await model.run()

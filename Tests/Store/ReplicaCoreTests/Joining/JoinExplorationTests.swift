@@ -17,20 +17,27 @@ struct JoinExplorationTests {
   }
 
   /// All kinds of events together would take hours at this depth.
+  private static let families: [[JoinModel.Event.Kind]] = [
+    [.restore, .restoreOne, .force, .add, .remove, .readd, .damage],
+    [.restoreWithoutFlags, .restoreInTurn, .restoreOne, .restartWithForceFlag, .add],
+  ]
+
+  /// A seed chooses one search, and 30 consecutive seeds cover all.
   @Test(
     "keep them for five events around membership, or around restores", .long,
-    arguments: 1...JoinModel.machinesMax,
-    [
-      [.restore, .restoreOne, .force, .add, .remove, .readd, .damage],
-      [.restoreWithoutFlags, .restoreInTurn, .restoreOne, .restartWithForceFlag, .add],
-    ] as [[JoinModel.Event.Kind]])
-  func deeper(founders: Int, kinds: [JoinModel.Event.Kind]) {
-    for installation in JoinModel.Installation.allCases {
-      let result = JoinExploration(
-        from: JoinModel(founders: founders, installation), depth: 5,
-        kinds: kinds + [.start, .stop, .wipe, .partition, .heal, .followAdvice])
-      #expect(result.violation == nil, "\(result.trace)")
+    arguments: TestSettings.seeds(1, long: 3))
+  func deeper(seed: UInt64) {
+    let searches = JoinModel.Installation.allCases.flatMap { installation in
+      (1...JoinModel.machinesMax).flatMap { founders in
+        Self.families.map { (JoinModel(founders: founders, installation), $0) }
+      }
     }
+    let (model, kinds) = searches[Int(seed % UInt64(searches.count))]
+    let result = JoinExploration(
+      from: model, depth: 5,
+      kinds: kinds + [.start, .stop, .wipe, .partition, .heal, .followAdvice])
+    let replay = TestSettings.replay(seed: seed, filter: "JoinExplorationTests/deeper")
+    #expect(result.violation == nil, "\(result.trace); \(replay)")
   }
 
   /// Machine 2 never ran in the first cluster, so it accepts machine 3 as a peer and calls it.
@@ -52,7 +59,7 @@ struct JoinExplorationTests {
     }
   }
 
-  /// A quick run searches only among the kinds of events that the bug needs.
+  /// It searches only among the kinds of events that the bug needs.
   @Test(
     "reveal each planted bug",
     arguments: [
@@ -71,8 +78,7 @@ struct JoinExplorationTests {
     ] as [(JoinBug, Int, [JoinModel.Event.Kind])])
   func planted(bug: JoinBug, founders: Int, kinds: [JoinModel.Event.Kind]) throws {
     let result = JoinExploration(
-      from: JoinModel(founders: founders, .flags, bug: bug), depth: 5,
-      kinds: TestSettings.size(kinds, long: JoinModel.Event.Kind.allCases))
+      from: JoinModel(founders: founders, .flags, bug: bug), depth: 5, kinds: kinds)
     try #require(result.violation != nil)
 
     var correct = JoinModel(founders: founders, .flags)

@@ -15,12 +15,12 @@ struct AdmissionDifferentialTests {
   func responsesWithEveryFeature() async throws { try await responses(with: .all) }
 
   private func responses(with features: KubernetesCluster.Features) async throws {
-    for seed in TestSettings.seeds(1, long: 5) {
+    for seed in TestSettings.seeds(1, long: 1) {
       let (member, store) = (try await KubernetesCluster(features), try await KubernetesCluster())
       let server = try await APIServer(on: store, flags: ["--allow-privileged"])
       let outcome = try await member.python(
         "differential/admission_differential.py",
-        [store.folder.path + "/kubeconfig", "\(seed)", "\(TestSettings.size(150, long: 3_000))"])
+        [store.folder.path + "/kubeconfig", "\(seed)", "\(TestSettings.size(150, long: 1_000))"])
       let replay = TestSettings.replay(
         seed: seed, filter: "KubernetesTests.AdmissionDifferentialTests")
       try #require(

@@ -18,7 +18,7 @@ struct CRDDifferentialTests {
     let cluster = try await KubernetesCluster(features)
     let store = try await KubernetesCluster()
     let server = try await APIServer(on: store)
-    for seed in TestSettings.seeds(1, long: 10) {
+    for seed in TestSettings.seeds(1, long: 1) {
       let (crds, expressions) = TestSettings.size((150, 60), long: (1_000, 500))
       let outcome = try await cluster.python(
         "differential/crd_differential.py",

@@ -19,7 +19,7 @@ struct DisasterTests {
       if: TestSettings.isLong || TestSettings.seed != nil,
       Comment(rawValue: TestSettings.longReason)))
   func ageing() async throws {
-    for seed in TestSettings.seeds(1, long: 10) {
+    for seed in TestSettings.seeds(1, long: 2) {
       try await runPythonTests(
         "backups/ageing", environment: ["SEED": "\(seed)", "PREVIOUS": Self.previous],
         replay: TestSettings.replay(seed: seed, filter: "DisasterTests/ageing"))

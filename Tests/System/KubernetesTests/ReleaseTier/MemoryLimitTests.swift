@@ -10,11 +10,11 @@ import Testing
 struct MemoryLimitTests {
   @Test(
     "survives every kind of request at its limit, and then serves each",
-    arguments: [256, 512], TestSettings.seeds(1, long: 5))
+    arguments: [256, 512], TestSettings.seeds(1, long: 1))
   func mix(mebibytes: Int, seed: UInt64) async throws {
     try await runPythonTests(
       "memory/limits", ["Limits.test_mix_in_\(mebibytes)_mebibytes"],
-      environment: ["SEED": "\(seed)", "REQUESTS": TestSettings.size("100", long: "400")],
+      environment: ["SEED": "\(seed)", "REQUESTS": TestSettings.size("100", long: "200")],
       replay: TestSettings.replay(seed: seed, filter: "MemoryLimitTests/mix"))
   }
 

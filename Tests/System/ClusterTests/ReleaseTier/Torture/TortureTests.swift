@@ -11,7 +11,7 @@ struct TortureTests {
 
   @Test(
     "a round loses no write, and serves whenever a majority with its data is connected",
-    .timeLimit(.minutes(15)), arguments: TestSettings.seeds(1, long: 10, first: 15))
+    .timeLimit(.minutes(15)), arguments: TestSettings.seeds(1, long: 2, first: 15))
   func round(seed: UInt64) async throws {
     _ = try await passes(seed)
   }

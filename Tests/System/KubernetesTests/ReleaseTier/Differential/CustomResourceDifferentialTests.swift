@@ -30,7 +30,7 @@ struct CustomResourceDifferentialTests {
       ours: try await ComparedServer(port: member.kubePorts[0], on: member),
       theirs: try await ComparedServer(port: reference.port, on: store),
       generator: SchemaGenerator(random: .fromEnvironment()))
-    while run.cases < TestSettings.size(200, long: 5_000), run.failures.count < 20 {
+    while run.cases < TestSettings.size(200, long: 1_000), run.failures.count < 20 {
       try await run.round()
     }
     let intended = run.intended.map { "\($0) \($1)" }.sorted()
