@@ -255,9 +255,7 @@ struct KubeHistory: AsyncParsableCommand {
 
   /// Removes and returns the value of `--user`, unless it is a login for the etcd API.
   func takeAuthor(from global: inout ConnectionOptions) -> String? {
-    guard let user = global.user else { return nil }
-    let hasPassword = global.password != nil || user.contains(":") && !user.hasPrefix("system:")
     let usesEtcd = source.server.kube.kubeconfig == nil && source.archive.target == nil
-    return usesEtcd && hasPassword ? nil : global.user.take()
+    return usesEtcd && global.hasPassword ? nil : global.user.take()
   }
 }

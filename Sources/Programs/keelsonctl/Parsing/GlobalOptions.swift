@@ -83,4 +83,9 @@ struct ConnectionOptions: ParsableArguments {
 
   @Flag(inversion: .prefixedNo, help: "Print debug information to standard error.")
   var debug: Bool?
+
+  /// Whether the flags have a password. The colons of Kubernetes' own users do not begin one.
+  var hasPassword: Bool {
+    password != nil || user.map { $0.contains(":") && !$0.hasPrefix("system:") } == true
+  }
 }

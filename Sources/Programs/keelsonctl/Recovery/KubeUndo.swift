@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Glibc
 internal import KeelsonAPIMachinery
+internal import KeelsonLinuxEnvironment
 internal import KeelsonObjectSources
 internal import KeelsonOperations
 internal import KeelsonPrimitives
@@ -195,6 +196,14 @@ struct KubeUndo: AsyncParsableCommand {
       throw .badArguments("\(flags) exclude each other")
     }
 
+    // For history it selects an author. Here it would be a login, which may well be ignored.
+    if let user = global.user, author == nil, !global.hasPassword,
+      Subprocess.environment["ETCDCTL_PASSWORD"] == nil
+    {
+      throw Failure(
+        .badArguments, "--user is a login, and selects no changes; give --author \(user)",
+        advice: "To log in with a prompt for the password, set ETCDCTL_USER.")
+    }
     if source.snapshot != nil, since != nil || until != nil {
       throw .badArguments("a snapshot has no times: use --revision and --until-revision")
     }
