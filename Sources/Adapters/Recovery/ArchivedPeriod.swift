@@ -60,6 +60,14 @@ struct ArchivedPeriod {
 
   /// Returns the revision of a later point, or the period's last one.
   func revision(at point: RestorePoint) throws -> Revision {
+    // A full backup has no times, so nothing tells which of its writes came before the point.
+    let first = plans[0].base
+    if case .time(let time) = point, time < first.time, start < first.position.revision {
+      throw SourceFailure(
+        "the period ends before the first backup, whose changes have no times; use --until-revision"
+      )
+    }
+
     let plan = plans.last {
       if case .time(let time) = point { $0.base.time <= time } else { true }
     }

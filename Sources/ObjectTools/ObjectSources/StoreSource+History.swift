@@ -30,6 +30,7 @@ extension StoreSource {
     var found: [StoreChange] = []
     var controllerChanges = 0
     var hasAuthors = false
+    var hasUndatedWrites = false
     var values: [Bytes: Bytes] = [:]
     var newest = Revision.zero
 
@@ -58,6 +59,7 @@ extension StoreSource {
         values[record.key] = record.value
       }
 
+      hasUndatedWrites = hasUndatedWrites || version.time == nil
       guard !version.isCompacted, query.matches(version.time, author) else { return }
       // Once authors are recorded, a modification without one is a status update.
       if hasAuthors, author == nil, version.number > 1, !ObjectChange.isRoutine(type) { return }
@@ -94,6 +96,13 @@ extension StoreSource {
       gaps.newest = max(newest, gaps.compacted)
     }
     gaps.controllerChanges = controllerChanges
+    if hasUndatedWrites, gaps.compacted == .zero, let since = query.since?.components.seconds,
+      let start = try? await history?.reach().seconds, since <= start
+    {
+      gaps.warnings.append(
+        "changes before \(Timestamp.text(start + 1)) have no times, and are not shown; --people without a period lists them"
+      )
+    }
     _ = found.reversed().allSatisfy(body)
     return gaps
   }

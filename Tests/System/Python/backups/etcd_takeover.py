@@ -1,12 +1,14 @@
 """Keelson starts in etcd's place, on its data directory."""
 
 import collections
+import itertools
 import json
 import os
 import random
 import re
 import shutil
 import socket
+import subprocess
 import time
 import unittest
 
@@ -92,22 +94,51 @@ class Directories(TakeoverCase):
         start_all([node], KEELSON)
         self.assertIn("next", node.revisions())
 
-    def test_an_undo_by_time_does_not_reach_the_writes_of_etcd(self) -> None:
-        def create(name: str) -> None:
-            metadata = {"name": name, "namespace": "shop", "uid": name}
-            node.put(f"/registry/configmaps/shop/{name}", json.dumps({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata}))
+    def test_a_period_has_exactly_its_writes_or_is_refused(self) -> None:
+        marks: list[str] = []
 
+        def mark() -> None:
+            """Notes a whole second at which nothing is written."""
+            second = int(time.time() + 1.3)
+            time.sleep(second + 1 - time.time())
+            marks.append(time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(second)))
+
+        def create(key: str, kind: str, **metadata: str) -> None:
+            metadata |= {"name": key.rsplit("/", 1)[1], "uid": key, "creationTimestamp": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())}
+            node.put(f"/registry/{key}", json.dumps({"apiVersion": "v1", "kind": kind, "metadata": metadata}))
+
+        def kube(*words: str) -> subprocess.CompletedProcess[str]:
+            return run(KEELSONCTL, f"--endpoints={node.client}", "kube", *words)
+
+        # The ConfigMap cN is written between the marks N and N + 1, and Keelson takes over after c1.
         [node] = self.etcd(1)
-        namespace = {"name": "shop", "uid": "shop", "creationTimestamp": "2020-01-01T00:00:00Z"}
-        node.put("/registry/namespaces/shop", json.dumps({"apiVersion": "v1", "kind": "Namespace", "metadata": namespace}))
-        create("old")
-        node.process.stop()
-        start_all([node], KEELSON)
-        create("new")
+        mark()
+        create("namespaces/shop", "Namespace")
+        for number in range(4):
+            create(f"configmaps/shop/c{number}", "ConfigMap", namespace="shop")
+            mark()
+            if number == 1:
+                node.process.stop()
+                start_all([node], KEELSON)
+                until(lambda: run(KEELSONCTL, f"--endpoints={node.client}", "backup", "list").returncode == 0, "the first backup")
 
-        result = run(KEELSONCTL, f"--endpoints={node.client}", "kube", "undo", "--since=1m", "--yes")
-        self.assertIn("does not reach back that far", result.stderr, result.stdout)
-        self.assertIn("/registry/configmaps/shop/old", node.revisions())
+        for first, last in itertools.combinations(range(len(marks)), 2):
+            period = [f"--since={marks[first]}", f"--until={marks[last]}"]
+            expected = {f"c{number}" for number in range(first, last)}
+            for start in period[0], f"--revision={first + 2}":
+                for source in [], ["--from-backups"]:
+                    result = kube("undo", "configmaps", start, period[1], *source, "--dry-run")
+                    planned = set(re.findall(r"^- configmap/(\w+)", result.stdout, re.MULTILINE))
+                    must_work = first > 2 and not source
+                    self.assertEqual(planned, expected if must_work or result.returncode == 0 else set(), result)
+
+            result = kube("history", *period)
+            if set(re.findall(r"configmaps/(\w+)", result.stdout)) != expected:
+                self.assertIn("have no times, and are not shown", result.stderr, result)
+
+        self.assertIn("configmaps/c0", kube("history", "--people").stdout)
+        self.assertIn("give --author ann", kube("undo", f"--since={marks[3]}", "--user=ann", "--yes").stderr)
+        self.assertIn("/registry/configmaps/shop/c3", node.revisions())
 
     def test_wrong_settings_leave_the_directory_to_etcd(self) -> None:
         [node] = self.etcd(1)
