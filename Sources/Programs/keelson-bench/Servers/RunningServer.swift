@@ -70,7 +70,7 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
       if await isServing() { return }
       if ChildProcesses.ending(of: pid) != nil {
         pid = 0
-        throw BenchError("\(name) exited during startup: see its log in \(folder)")
+        throw BenchError("\(name) exited during startup: \(log.suffix(500))")
       }
       try await Task.sleep(for: .milliseconds(5))
     }

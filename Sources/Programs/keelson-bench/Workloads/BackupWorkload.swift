@@ -40,7 +40,11 @@ struct BackupWorkload: Workload {
     addKey(to: keyFile)
     let archiving = ServerProgram(
       name: "archiving", path: bench.programs[0].path,
-      flags: ["--backup-target", target, "--backup-key-file", keyFile, "--backup-drill=false"])
+      // MinIO may still be starting, and an empty member would first look for backups in it.
+      flags: [
+        "--backup-target", target, "--backup-key-file", keyFile, "--backup-drill=false",
+        "--new-store",
+      ])
     var table = Table(
       title: "Continuous backups",
       text: """
