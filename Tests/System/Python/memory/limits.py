@@ -37,7 +37,7 @@ def varint(number):
     return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + varint(number >> 7)
 
 
-def field(number, content):
+def field(number: int, content: bytes) -> bytes:
     """Encodes a length-delimited field of a protobuf message."""
     return varint(number << 3 | 2) + varint(len(content)) + content
 
@@ -87,12 +87,12 @@ def memory_group(case, mebibytes):
     return folder
 
 
-def confine(member, mebibytes):
+def confine(member: Member, mebibytes: int) -> None:
     group = memory_group(member.case, mebibytes)
     member.wrapper = ["sh", "-c", f'echo $$ > {group}/cgroup.procs && exec "$@"', "sh"]
 
 
-def open_channel(member):
+def open_channel(member: Member) -> grpc.Channel:
     options = [("grpc.max_receive_message_length", -1), ("grpc.use_local_subchannel_pool", 1), ("grpc.enable_http_proxy", 0)]
     return grpc.insecure_channel(member.endpoint.removeprefix("http://"), options)
 
@@ -104,7 +104,7 @@ def metric(member, name):
     return sum(map(float, values))
 
 
-def put_values(member, key, count, value):
+def put_values(member: Member, key: bytes, count: int, value: bytes) -> None:
     """Writes keys with a prefix, in transactions of about 1 MB."""
     step = min(100, MIB // len(value))
     with open_channel(member) as channel:
