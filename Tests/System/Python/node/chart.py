@@ -115,18 +115,21 @@ class Others(Release):
 
     def test_manifests(self) -> None:
         def values(name: str) -> str:
-            return f"pruneManifests=true,manifests[0].apiVersion=v1,manifests[0].kind=Secret,manifests[0].metadata.name={name}"
+            # A prune of most objects would be refused.
+            secrets = ({"apiVersion": "v1", "kind": "Secret", "metadata.name": each} for each in (name, "stays"))
+            fields = (f"manifests[{index}].{path}={text}" for index, secret in enumerate(secrets) for path, text in secret.items())
+            return "pruneManifests=true," + ",".join(fields)
 
         def secrets() -> list[str]:
             return re.findall(r"secret/(\S+)", self.control(0, "kube", "get", "secrets", "-o", "name"))
 
         self.install("replicaCount=1," + values("first"))
-        until("the first manifest", lambda: secrets() == ["first"])
+        until("the first manifest", lambda: secrets() == ["first", "stays"])
         pods = self.ready_pods()
         self.upgrade(values("second"))
         # A change of the pod makes the kubelet update its volumes at once.
         self.kubectl("annotate", "pod", "keelson-0", "changed=yes")
-        until("the second manifest", lambda: secrets() == ["second"])
+        until("the second manifest", lambda: secrets() == ["second", "stays"])
         self.assertEqual(self.ready_pods(), pods)
 
     def test_silent_peers_and_kubectl_scale(self) -> None:
@@ -148,10 +151,10 @@ class Others(Release):
 
     def test_helm_template_bootstraps_once(self) -> None:
         def apply(chart: Path) -> None:
-            values = "--set=replicaCount=3,tls.generate=false,peer.tls.generate=false" + ",allowUnauthenticatedEtcd=true" * (chart == CHART)
+            values = f"--set=replicaCount=3,{plain}" + ",allowUnauthenticatedEtcd=true" * (chart == CHART)
             self.kubectl("apply", "--filename=-", stdin=self.helm("template", chart, "--skip-tests", "--values=values.json", values))
 
-        kubectl("create", "namespace", self.namespace)
+        plain = self.values_without_tls()
         apply(RELEASED)
         self.settle(3)
         # First the record is the last release's, and then it is one that this chart has made.
@@ -198,7 +201,7 @@ class Others(Release):
         self.helm("test")
 
     def test_member_without_a_peer_port_gets_others(self) -> None:
-        self.install("replicaCount=1,tls.generate=false,peer.tls.generate=false", RELEASED)
+        self.install(f"replicaCount=1,{self.values_without_tls()}", RELEASED)
         self.control(0, "put", "kept", "yes")
         self.upgrade("allowUnauthenticatedEtcd=true")
         self.recipe("Adding members", 1)
@@ -231,6 +234,12 @@ class Others(Release):
         self.recipe("Restoring from a backup target", replacing=target)
         self.expect_store(3)
         until("a backup of the new timeline", lambda: self.control(0, "backup", "list").count("Restorable") == 2)
+
+    def values_without_tls(self) -> str:
+        """Returns values for the released chart, with which today's image opens its ports as the released one did."""
+        kubectl("create", "namespace", self.namespace)
+        self.kubectl("create", "configmap", "open-ports", "--from-literal=KEELSON_ALLOW_UNAUTHENTICATED_ETCD=true")
+        return "tls.generate=false,peer.tls.generate=false,extraEnvFrom[0].configMapRef.name=open-ports"
 
     def uninstall(self) -> None:
         self.helm("uninstall", "--wait")
