@@ -130,7 +130,10 @@ class Upgrade(Case):
         self.assertEqual(self.pid(), before)
 
     def connect_client(self):
-        self.root.bash("systemd-run --unit=client bash -c 'exec 3<> /dev/tcp/127.0.0.1/2379 && touch /run/connected && sleep 600'")
+        # A member closes a silent connection after ten seconds, so this one begins HTTP/2.
+        (self.root.path / "preface").write_bytes(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + bytes([0, 0, 0, 4, 0, 0, 0, 0, 0]))
+        client = "exec 3<> /dev/tcp/127.0.0.1/2379 && cat /preface >&3 && touch /run/connected && sleep 600"
+        self.root.bash(f"systemd-run --unit=client bash -c '{client}'")
         until("the client", lambda: self.root.bash("ls /run/connected"))
 
     def test_unchanged_installation_and_back(self):
