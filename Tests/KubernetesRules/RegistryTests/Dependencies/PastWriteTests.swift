@@ -38,6 +38,21 @@ struct PastWriteTests {
     #expect(isController("pods", pod, nil, by: ChangeAuthor(user: "client", manager: "etcd-api")))
   }
 
+  @Test("includes an observed user's write only if its own field manager writes the status")
+  func statusWriters() throws {
+    let ann = ChangeAuthor(observing: "ann", in: nil)
+    func isWork(statusBy manager: ByteString) throws -> Bool {
+      let entries: ByteString = """
+        managedFields: [{manager: shop, fieldsV1: {'f:spec': {'f:a': {}}}}, \
+        {manager: \(manager), subresource: status, fieldsV1: {'f:status': {'f:ready': {}}}}]
+        """
+      let new = try object(entries, "spec: {a: 2}, status: {ready: true}")
+      return isController("deployments", try object("", "spec: {a: 1}"), new, by: ann)
+    }
+    #expect(try isWork(statusBy: "shop"))
+    #expect(try !isWork(statusBy: "kube-controller-manager"))
+  }
+
   @Test("does not include what a pipeline or Flux writes")
   func tools() throws {
     let flux = ChangeAuthor(
