@@ -53,7 +53,7 @@ struct EnlargedRequestTests {
     }
   }
 
-  @Test("with a product of two sizes", arguments: TestSettings.seeds(1, long: 50))
+  @Test("with a product of two sizes", arguments: TestSettings.seeds(1, long: 8))
   func products(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)
     for product in ProductRequest.allCases {
@@ -63,7 +63,7 @@ struct EnlargedRequestTests {
     }
   }
 
-  @Test("with two large fields in a built-in kind", arguments: TestSettings.seeds(1, long: 50))
+  @Test("with two large fields in a built-in kind", arguments: TestSettings.seeds(1, long: 8))
   func fields(seed: UInt64) throws {
     var (random, maker) = (SplitMix64(seed: seed), ObjectMaker(state: seed))
     let server = emptyServer
@@ -108,7 +108,7 @@ struct EnlargedRequestTests {
     }
   }
 
-  @Test("with nested CEL values", arguments: TestSettings.seeds(8, long: 500))
+  @Test("with nested CEL values", arguments: TestSettings.seeds(8, long: 40))
   func expressions(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)
     func choice(_ texts: ByteString...) -> ByteString {

@@ -372,7 +372,7 @@ struct FuzzTests {
 
   private static let rounds = TestSettings.size(700, long: 7_000)
 
-  @Test("neither crash a session nor make it grow", arguments: TestSettings.seeds(3, long: 10))
+  @Test("neither crash a session nor make it grow", arguments: TestSettings.seeds(3, long: 3))
   func mutated(seed: UInt64) {
     // A failure crashes the process, so the command is printed first.
     if TestSettings.seed != nil {

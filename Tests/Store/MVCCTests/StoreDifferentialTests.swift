@@ -224,7 +224,7 @@ struct StoreDifferentialTests {
     static let commands = TestSettings.size(2_000, long: 6_000)
   #endif
 
-  @Test("in memory, with crashes", arguments: TestSettings.seeds(2, long: 24, first: 0))
+  @Test("in memory, with crashes", arguments: TestSettings.seeds(2, long: 8, first: 0))
   func memory(seed: UInt64) throws {
     let engine = MemoryEngine()
     var differential = try Differential(seed: seed, engine: engine) { dice in

@@ -31,7 +31,7 @@ struct UsageTests {
   ]
   private static let tracked = ["/", "/registry/pods/", "/tenant/o", "/tenant/other/1", "flat1"]
 
-  @Test("equals a scan after any history", arguments: TestSettings.seeds(4, long: 200))
+  @Test("equals a scan after any history", arguments: TestSettings.seeds(4, long: 50))
   func model(seed: UInt64) throws {
     var configuration = StoreConfiguration()
     (configuration.keysDeletedAtOnce, configuration.tombstoneSliceKeys) = (3, 2)

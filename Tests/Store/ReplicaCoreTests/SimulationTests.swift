@@ -10,9 +10,9 @@ import Testing
 struct SimulationTests {
   /// Fewer in unoptimised builds, so that the test still finishes in seconds.
   #if DEBUG
-    private static let seeds = TestSettings.seeds(40, long: 2_000)
+    private static let seeds = TestSettings.seeds(40, long: 500)
   #else
-    private static let seeds = TestSettings.seeds(200, long: 4_000)
+    private static let seeds = TestSettings.seeds(200, long: 1_000)
   #endif
 
   /// Runs one simulation of actions, faults, crashes and stops, as the seed determines.

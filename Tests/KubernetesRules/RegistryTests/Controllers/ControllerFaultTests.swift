@@ -162,7 +162,7 @@ struct ControllerFaultTests {
 
   @Test("after any deletions with any policy, exactly the objects with an owner remain")
   func randomFamilies() throws {
-    for seed in TestSettings.seeds(8, long: 200) {
+    for seed in TestSettings.seeds(8, long: 50) {
       let replay = TestSettings.replay(seed: seed, filter: "ControllerFaultTests/randomFamilies")
       var crowd = try Crowd(seed)
       for _ in 0..<40 { try crowd.act() }

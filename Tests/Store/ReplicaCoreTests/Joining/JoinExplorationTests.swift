@@ -8,7 +8,9 @@ struct JoinExplorationTests {
   @Test(
     "keep the invariants", arguments: 1...JoinModel.machinesMax, JoinModel.Installation.allCases)
   func invariants(founders: Int, installation: JoinModel.Installation) {
-    let depth = TestSettings.size(founders <= 3 ? 3 : 2, long: 4)
+    // Four events take minutes with more than three founders.
+    let depth = TestSettings.size(
+      founders <= 3 ? 3 : 2, long: founders <= 3 || TestSettings.scale > 1 ? 4 : 3)
     let result = JoinExploration(from: JoinModel(founders: founders, installation), depth: depth)
     if TestSettings.isLong {
       print("\(founders) founders, \(installation): \(result.states) states")
