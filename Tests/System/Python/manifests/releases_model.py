@@ -7,7 +7,7 @@ from collections import Counter
 from dataclasses import dataclass, replace
 
 from harness import MAPS, Case, Member
-from support import APPLY, collection, config_map, control, hook, job, manifest, must_apply, orders_with, text
+from support import APPLY, apply, collection, config_map, control, hook, job, manifest, must_apply, orders_with, text
 from tasks import Tasks
 
 SET = "applySet=shop&prune=true"
@@ -52,9 +52,21 @@ class Model(Case):
         self.has_theirs = False
         self.counts = Counter()
 
+    def strips(self, release):
+        return self.has_theirs and self.versions[-1].release.has_note and not release.has_note
+
+    def roll_back(self, number):
+        query = f"{SET}&rollbackTo={number}"
+        if self.strips(self.versions[number - 1].release):
+            status, response = apply(self.member, [], query)
+            assert status == 409 and "going back drops note" in response["message"], response
+            query += "&leaveCRDs=true"
+        must_apply(self.member, [], query)
+        self.expect_rollback(number)
+
     def expect_rollback(self, number):
         current, wanted = self.versions[-1], self.versions[number - 1].release
-        if self.has_theirs and current.release.has_note and not wanted.has_note:
+        if self.strips(wanted):
             wanted = replace(wanted, has_note=True)
             self.counts["CRD left"] += 1
         if number != len(self.versions) and (wanted != current.release or current.outcome == "failed"):
@@ -62,7 +74,7 @@ class Model(Case):
 
     def apply(self, release, waits):
         is_new = not self.versions or release != self.versions[-1].release or self.has_failed(len(self.versions))
-        strips = self.has_theirs and self.versions[-1].release.has_note and not release.has_note
+        strips = self.strips(release)
         waits = waits and is_new
         is_broken = waits and release.is_broken
         if is_new:
@@ -128,9 +140,7 @@ class Model(Case):
         for _ in range(3 * int(os.environ["ROUNDS"])):
             action = rng.choice(["release", "release", "repeat", "rollback"])
             if action == "rollback":
-                number = rng.choice(self.stored_numbers)
-                must_apply(self.member, [], f"{SET}&rollbackTo={number}")
-                self.expect_rollback(number)
+                self.roll_back(rng.choice(self.stored_numbers))
             elif action == "repeat":
                 self.apply(self.versions[-1].release, waits=False)
             else:
