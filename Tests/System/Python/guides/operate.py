@@ -49,14 +49,17 @@ class OpenABackup(guide.Guide):
 class ManageHistoryAndSpace(guide.Guide):
     page = "operate/manage-history-and-space.md"
     setup = SAMPLES
-    before = {"for n in": """
-        systemctl stop keelson
-        rm -r /var/lib/keelson/*
-        echo KEELSON_QUOTA_BACKEND_BYTES=200000 > /etc/keelson/keelson.env
-        systemctl start keelson"""}
+    before = {
+        "for n in": """
+            systemctl stop keelson
+            rm -r /var/lib/keelson/*
+            echo KEELSON_QUOTA_BACKEND_BYTES=200000 > /etc/keelson/keelson.env
+            systemctl start keelson""",
+        "compaction 4": "eventually prints NOSPACE keelsonctl alarm list",
+        "put greeting": "eventually fails prints NOSPACE keelsonctl alarm list"}
     # The loop hides the failure of its last put.
     codes = {"for n in": 0}
-    varying = [r"memberID:\d+", r"\d+ %", RELEASE, r"(?<=B) +\d+ "]
+    varying = [r"\d+ %", RELEASE, r"(?<=B) +\d+ "]
 
 
 class RunACluster(guide.Guide):
