@@ -182,6 +182,8 @@ class Guide(MirrorCase):
         self.assertIn("changes may be lost", self.command("backup list"))
         self.assertRegex(self.command("kube history", fails=True), r"(?s)deleted [^\n]* <unknown>\n.*has missed changes")
         self.assertRegex(self.command("keelson open", before), r"password +Opaque +1")
+        # This reads every revision, and the recovery's probes of the garbage collector add more than a thousand.
+        self.check_offered_moments(downtimes, chance)
 
         self.manager.kill()
         # The next manager would otherwise wait until the Lease expires.
@@ -195,7 +197,6 @@ class Guide(MirrorCase):
         for state in (read(self.source)[1], read_copy(self.copy)):
             self.assertTrue(base64.b64decode(state[b"/registry/secrets/shop/password"][0]).startswith(b"k8s:enc:aesgcm:"))
 
-        self.check_offered_moments(downtimes, chance)
         self.command("backup export", before)
         self.command("etcdutl")
         _, restored = self.serve(self.folder / "var/lib/etcd-restored")
