@@ -47,8 +47,15 @@ package struct BackupSetup {
 
     try await node.requireSafeToStop(pod)
     try await node.restart {}
-    try await awaitBackup(in: archive, of: pod)
-    try await reportOthers(lacking: target, of: pod)
+
+    let others = await targetsOfOthers(of: pod).filter { !Self.isSame($0.target, target) }
+    // Only the leader backs up, and one with another target has no reason to hand over.
+    if let other = others.first(where: { $0.target != nil }) {
+      Output.write("While \(other.name) leads, the backups still go to its own target.\n")
+    } else {
+      try await awaitBackup(in: archive, of: pod)
+    }
+    if !others.isEmpty { suggest(target, on: others.map(\.name)) }
   }
 
   /// The file has no effect beside these.
@@ -155,10 +162,7 @@ package struct BackupSetup {
     Output.write("The store is backed up to \(archive.target).\n")
   }
 
-  private func reportOthers(lacking target: String, of pod: StaticPod) async throws {
-    let names = await targetsOfOthers(of: pod).filter { !Self.isSame($0.target, target) }
-    if names.isEmpty { return }
-
+  private func suggest(_ target: String, on names: [String]) {
     let credentials =
       access.credentialsFile == nil ? [] : ["--credentials-file", "aws-credentials"]
     let command =
@@ -166,7 +170,7 @@ package struct BackupSetup {
       + credentials
     Output.write(
       """
-      Next, copy the key and the credentials to \(names.map(\.name).sorted().joined(separator: ", ")), and run there:
+      Next, copy the key and the credentials to \(names.sorted().joined(separator: ", ")), and run there:
         \(ShellWord.line(command))
 
       """)

@@ -192,6 +192,16 @@ class ThreeNodes(NodeCase):
         self.set_up_backups("m3")
         self.run_on("m3", f"grep RESTORE_LOST_DATA {SETTINGS}; eventually keelsonctl status")
 
+    def test_the_target_changes_node_by_node(self):
+        for name in ("m2", "m3"):
+            self.set_up_backups(name)
+        self.run_on("m1", "keelsonctl move-leader $(keelsonctl member list 2>/dev/null | grep m1 | cut -d, -f1)")
+
+        command = f"keelsonctl kubeadm set-up-backups {TARGET.replace('prod', 'next')}"
+        self.assertRegex(self.run_on("m2", command), r"still go to its own target.\n.* to m1, m3, and run there")
+        self.assertIn("While m1 leads", self.run_on("m3", command))
+        self.assertIn("backed up to s3://backups/next", self.run_on("m1", command))
+
     def test_the_last_node_forces_a_cluster(self):
         rejoin, force = re.findall(r"(?s)```text\n(.*?)```", (OPERATE / "recover-a-cluster.md").read_text())
         for name in ("m2", "m3"):
