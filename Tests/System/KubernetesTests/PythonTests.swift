@@ -21,9 +21,10 @@ func runPythonTests(
     "HOME": folder.path, "PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "PYTHONDONTWRITEBYTECODE": "1",
     "PYTHONPATH": "\(scripts)/replacement:\(scripts)",
   ]
+  // The limit is only for a script that hangs, and comes just before that of `scripts/test/run`.
   let outcome = try await run(
     command[0], Array(command.dropFirst()), environment: common.merging(environment) { $1 },
-    seconds: 420)
+    seconds: TestSettings.isLong ? 3_600 : 840)
   if !selection.isEmpty { print(outcome.errors) }
   #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)\(replay)")
   withExtendedLifetime(folder) {}

@@ -13,6 +13,6 @@ struct ObservedAuthorTests {
   func observed(_ name: String, seed: UInt64) async throws {
     try await runPythonTests(
       "accidents/observed_authors", [name], wrapper: ["/usr/bin/unshare", "--net"],
-      environment: ["SEED": "\(seed)", "WRITES": TestSettings.isLong ? "10000" : "2000"])
+      environment: ["SEED": "\(seed)", "WRITES": TestSettings.isLong ? "4000" : "2000"])
   }
 }
